@@ -48,28 +48,35 @@ export async function testChangedTables(
     };
   };
 
-  await t.step("ties and columns are read again with a key, and reported without", async () => {
-    await create("tied", 2);
-    const keyed = restarts({ table: "tied" }, ["id"]);
-    const plain = restarts({ table: "tied" }, []);
-    await keyed();
-    await plain();
-    const changes = [
-      ["insert into tied values (1, '2020-03-01 10:00:00', 0)", /are not copied: 1;/],
-      ["alter table tied add m int default 7", /new or changed column "m"/],
-      ["alter table tied rename column m to k", /new or changed column "k"/],
-    ] as const;
-    for (const [change, warning] of changes) {
-      await run(change);
+  await t.step(
+    "ties and columns are read again with a key, and block or are reported without",
+    async () => {
+      await create("tied", 2);
+      const keyed = restarts({ table: "tied" }, ["id"]);
+      const plain = restarts({ table: "tied" }, []);
+      const blocked = restarts({ table: "tied" }, []);
+      await keyed();
+      await blocked();
+      await run("insert into tied values (1, '2020-03-01 10:00:00', 0)");
       assert.deepEqual((await keyed()).ids, [1, 2, 3]);
-      const { ids, warnings } = await plain();
-      assert.deepEqual(ids, []);
-      assert.match(warnings, warning);
-    }
-    assert.deepEqual((await keyed()).ids, []);
-    await run("update tied set n = 1 where id = 1");
-    assert.deepEqual((await keyed()).ids, [1, 2, 3]);
-  });
+      await assert.rejects(blocked(), /1 rows of table tied got the cursor .* give the sink `key`/);
+      await plain();
+      const changes = [
+        ["alter table tied add m int default 7", /new or changed column "m"/],
+        ["alter table tied rename column m to k", /new or changed column "k"/],
+      ] as const;
+      for (const [change, warning] of changes) {
+        await run(change);
+        assert.deepEqual((await keyed()).ids, [1, 2, 3]);
+        const { ids, warnings } = await plain();
+        assert.deepEqual(ids, []);
+        assert.match(warnings, warning);
+      }
+      assert.deepEqual((await keyed()).ids, []);
+      await run("update tied set n = 1 where id = 1");
+      assert.deepEqual((await keyed()).ids, [1, 2, 3]);
+    },
+  );
 
   await t.step(
     "a new column is still named after a restart, until a key has it filled",

@@ -108,28 +108,34 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
     assert.match(polled[0] ?? "", /"day":"2026-03-01"/);
   });
 
-  await t.step("without the option it is that zone, or blocks where it may have been UTC", async () => {
-    const view = { url, table: "days", cursor: ["id"] };
-    const { payloads, warnings } = await readInJob(POSTGRES_SOURCE, view);
-    assert.match(payloads[0] ?? "", /"day":"2026-03-01"/);
-    assert.deepEqual(warnings, []);
-    const poll = async (more: object, from?: SourceRecord): Promise<readonly SourceRecord[]> => {
-      const found: SourceRecord[] = [];
-      await openSource(POSTGRES_SOURCE, { ...view, follow: false, ...more }, testContext()).run({
-        partition: 0,
-        from,
-        push: (records) => Promise.resolve(void found.push(...records as SourceRecord[])),
-        signal: new AbortController().signal,
+  await t.step(
+    "without the option it is that zone, or blocks where it may have been UTC",
+    async () => {
+      const view = { url, table: "days", cursor: ["id"] };
+      const { payloads, warnings } = await readInJob(POSTGRES_SOURCE, view);
+      assert.match(payloads[0] ?? "", /"day":"2026-03-01"/);
+      assert.deepEqual(warnings, []);
+      const poll = async (more: object, from?: SourceRecord): Promise<readonly SourceRecord[]> => {
+        const found: SourceRecord[] = [];
+        await openSource(POSTGRES_SOURCE, { ...view, follow: false, ...more }, testContext()).run({
+          partition: 0,
+          from,
+          push: (records) => Promise.resolve(void found.push(...records as SourceRecord[])),
+          signal: new AbortController().signal,
+        });
+        return found;
+      };
+      const [inZone] = await poll({});
+      assert.match(new TextDecoder().decode(inZone?.payload), /"day":"2026-03-01"/);
+      assert.equal((await poll({}, inZone)).length, TIMES.length - 1);
+      const [inUtc] = await poll({ serverSettings: false });
+      await assert.rejects(
+        poll({}, inUtc),
+        /America\/Los_Angeles, .* table days; set serverSettings/,
+      );
+      await withSink(POSTGRES_SINK, { url, table: "t" }, testContext(), async (sink) => {
+        await assert.rejects(call(sink, [record({ id: 9 })]), /"loaded" .* set serverSettings/);
       });
-      return found;
-    };
-    const [inZone] = await poll({});
-    assert.match(new TextDecoder().decode(inZone?.payload), /"day":"2026-03-01"/);
-    assert.equal((await poll({}, inZone)).length, TIMES.length - 1);
-    const [inUtc] = await poll({ serverSettings: false });
-    await assert.rejects(poll({}, inUtc), /America\/Los_Angeles, .* table days; set serverSettings/);
-    await withSink(POSTGRES_SINK, { url, table: "t" }, testContext(), async (sink) => {
-      await assert.rejects(call(sink, [record({ id: 9 })]), /"loaded" .* set serverSettings/);
-    });
-  });
+    },
+  );
 });

@@ -70,7 +70,7 @@ Deno.test("the postgres sink on a server", async (test) => {
     }
   });
 
-  await test.step("a warning counts skipped rows, but not those that need no change", async () => {
+  await test.step("a skipped row is a dead letter, unless it needs no change", async () => {
     const skipTwo = trigger("if new.id = 2 then return null; end if");
     const skipUpdates = trigger("return null").replace("before insert", "before update");
     const skipUnchanged =
@@ -99,16 +99,19 @@ Deno.test("the postgres sink on a server", async (test) => {
       const own = testContext();
       const options = { url: server.url, table: "t", ...key.length > 0 && { key } };
       await withSink(POSTGRES_SINK, options, own, async (sink) => {
+        const results: string[] = [];
         for (const [id, n] of [[1, 1], [1, 1], [1, 2], [2, 1]]) {
-          assert.deepEqual(await call(sink, [record({ id, n })]), ["done"]);
+          results.push(...await call(sink, [record({ id, n })]));
         }
+        const refused = results.filter((it) => it !== "done");
+        assert.equal(refused.length, skipped, `${columns} ${more}`);
+        for (const reason of refused) assert.match(reason, /has skipped the row.*trustTriggers/);
       });
-      const counts = (own.status as StageNotices).warnings.map((it) => parseInt(it));
-      assert.deepEqual(counts, skipped === 0 ? [] : [skipped], `${columns} ${more}`);
+      assert.deepEqual((own.status as StageNotices).warnings, []);
     }
   });
 
-  await test.step("a warning counts a skipped delete, and a row behind a view", async () => {
+  await test.step("a skipped delete is a dead letter, and so is a skipped row behind a view", async () => {
     const skip = trigger("return null").replace("before insert", "before insert or delete");
     await reset(
       "id int primary key",
@@ -117,15 +120,15 @@ Deno.test("the postgres sink on a server", async (test) => {
     const own = testContext();
     const deletes = [1, 2].map((id) => record({ id }, { metadata: { op: "delete" } }));
     await withSink(POSTGRES_SINK, { ...defaults, deletes: true }, own, async (sink) => {
-      assert.deepEqual(await call(sink, deletes), ["done", "done"]);
+      assert.match((await call(sink, deletes)).join(), /table t has skipped the row.*,done$/);
     });
-    const { status } = own;
-    assert.match((status as StageNotices).warnings.join(), /^1 record was .* in table t;/);
-    const ofView = testContext();
-    await withSink(POSTGRES_SINK, { ...defaults, table: "v" }, ofView, async (sink) => {
-      assert.deepEqual(await call(sink, [record({ id: 1 }), record({ id: 2 })]), ["done", "done"]);
-    }).finally(() => sql.unsafe("drop view v"));
-    assert.match((ofView.status as StageNotices).warnings.join(), /^1 record was .* in table v;/);
+    const write = (more: object, results: RegExp) =>
+      withSink(POSTGRES_SINK, { ...defaults, table: "v", ...more }, own, async (sink) => {
+        assert.match((await call(sink, [record({ id: 1 }), record({ id: 2 })])).join(), results);
+      });
+    await write({}, /^done,.* table v has skipped the row/)
+      .then(() => write({ trustTriggers: true }, /^done,done$/))
+      .finally(() => sql.unsafe("drop view v"));
   });
 
   await test.step("a write that waits for a migration does not round to the old type", async () => {

@@ -156,7 +156,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
     assert.deepEqual(await read({ query: "table names", cursor: ["json", "cursor"] }), expected);
   });
 
-  await test.step("included columns are no cursor, and a null in a cursor is counted", async () => {
+  await test.step("included columns are no cursor, and a null in a cursor blocks", async () => {
     await sql.unsafe(`
       create table notes (id int, note text, n int default 1, primary key (id) include (note));
       insert into notes values (1, 'a'), (2, null), (3, 'c'), (4, null)`);
@@ -164,9 +164,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
     const earlier = { sequence: 1n, position: new TextEncoder().encode('{"id":"3","note":"c"}') };
     const rest = readAll(POSTGRES_SOURCE, { url, table: "notes", follow: false }, context, earlier);
     assert.deepEqual(ids(await rest), [4]);
-    await using source = watch({ table: "notes", cursor: ["n", "note"] });
-    assert.deepEqual(ids(await source.run.waitFor(2)), [1, 3]);
-    assert.equal(source.status.skippedCount, 2);
+    await assert.rejects(read({ table: "notes", cursor: ["n", "note"] }), /2 rows .* with null/);
   });
 
   await test.step("a transaction is waited for after it is prepared", async () => {
@@ -210,17 +208,23 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
     await stuck.shows(/is ahead of the server's clock/);
   });
 
-  await test.step("a cursor that can miss rows gets a warning", async () => {
+  await test.step("a cursor that misses rows blocks, and one that may gets a warning", async () => {
     await sql.unsafe(`
       create table uuids (id uuid primary key);
       create table tenants (tenant int, id serial, primary key (tenant, id));
       create table cached (id int generated always as identity (cache 10) primary key);
       create table unindexed as select i as id from generate_series(1, 30000) i;
       analyze unindexed`);
+    const refuses = async (options: object, error: RegExp, serverUrl?: string): Promise<void> => {
+      const { run } = watch(options, undefined, serverUrl);
+      await run.finished;
+      assert.match(String(run.error), error);
+      assert.deepEqual(run.records, []);
+    };
+    await refuses({ table: "uuids" }, /column "id" of table uuids does not rise.*set `cursor`/);
+    await refuses({ table: "cached" }, /run `alter sequence cached_id_seq cache 1`/);
     const cases = [
-      [{ table: "uuids" }, /column "id" of table uuids does not come from a sequence/],
       [{ table: "tenants" }, /column "tenant" of table tenants does not come from a sequence/],
-      [{ table: "cached" }, /run `alter sequence cached_id_seq cache 1`/],
       [{ table: "unindexed", cursor: ["id"] }, /has no index/],
     ] as const;
     for (const [options, warning] of cases) {
@@ -228,9 +232,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
       await source.shows(warning);
     }
     await using standby = await server.startStandby();
-    await using source = watch({ table: "orders" }, undefined, standby.url);
-    await source.shows(/the server is a standby/);
-    await source.run.waitFor(4);
+    await refuses({ table: "orders" }, /the server is a standby.*`overlap`/, standby.url);
   });
 
   await test.step("a position belongs to its table", async () => {
@@ -264,7 +266,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
   await test.step("a row whose cursor fits no position gets a warning", async () => {
     await sql.unsafe(`create table wide (id text primary key);
       insert into wide values ('a'), (repeat('b', 2000))`);
-    await using source = watch({ table: "wide" });
+    await using source = watch({ table: "wide", cursor: ["id"] });
     await source.run.waitFor(2);
     await source.shows(/cursor columns of a row exceed the limit .* a restart can read it again/);
   });

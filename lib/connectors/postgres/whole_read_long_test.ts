@@ -179,7 +179,7 @@ Deno.test("whole reads of PostgreSQL", async (t) => {
   await t.step("rows that the role cannot see are reported", async () => {
     await sql.unsafe(`alter table s.a enable row level security; revoke all on s.z from ${role}`);
     await refuses({ tables: ["s.a"] }, /row level security hides rows of table s.a/);
-    assert.match((await open({ table: "s.a" })).warnings.join(), /security applies to table s.a/);
+    await refuses({ table: "s.a" }, /hides rows of table s.a.* visible rows with a query/);
     await refuses({ tables: ["s.*"], exclude: ["a"] }, /may not read table s.z/);
     await refuses({ query: "table s.z" }, /permission denied/);
     const { warnings } = await open({ query: "table s.a" });

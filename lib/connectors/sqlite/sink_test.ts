@@ -2,7 +2,14 @@ import assert from "node:assert/strict";
 import { CountingTimers } from "../../../tests/support/counting_timers.ts";
 import { DatabaseSync } from "node:sqlite";
 import { needs } from "../../../tests/support/needs/mod.ts";
-import { call, record, testContext, typedRecord, withFolder, withSink } from "../../steps/fixtures_test.ts";
+import {
+  call,
+  record,
+  testContext,
+  typedRecord,
+  withFolder,
+  withSink,
+} from "../../steps/fixtures_test.ts";
 import { testChanges } from "../../databases/sql/changes_steps_test.ts";
 import { testRefusals } from "../../databases/sql/refusals/refusals_steps_test.ts";
 import { testValues } from "../../databases/sql/values_steps_test.ts";
@@ -303,7 +310,11 @@ Deno.test("the sqlite sink finds refused rows", (t) =>
 Deno.test("a delete blocks a sink until `deletes` is set either way", () =>
   withFolder(async (folder) => {
     const write = (config: Record<string, string>): Promise<void> => {
-      const stage = { ordering: "partition", parallelism: 0, config: new Map(Object.entries(config)) } as const;
+      const stage = {
+        ordering: "partition",
+        parallelism: 0,
+        config: new Map(Object.entries(config)),
+      } as const;
       const options = { path: `${folder}/a.db`, table: "t", key: ["id"], create: true };
       const records = ["insert", "delete"].map((op) => record({ id: 1 }, { metadata: { op } }));
       return withSink(SQLITE_SINK, options, testContext({ folder, stage }), async (sink) => {

@@ -151,7 +151,10 @@ test("a virtual table that a pattern would leave out is refused", async ({ datab
   database.exec(
     "create table t (a); create virtual table notes using fts5(body); insert into notes values ('x')",
   );
-  await assert.rejects(read({ tables: ["*"] }), /virtual table notes .* name it too, or exclude it/);
+  await assert.rejects(
+    read({ tables: ["*"] }),
+    /virtual table notes .* name it too, or exclude it/,
+  );
   const named = await read({ tables: ["*", "notes"] });
   assert.deepEqual([named.payloads, named.warnings], [['{"body":"x"}'], []]);
   assert.deepEqual((await read({ tables: ["*"], exclude: ["notes"] })).warnings, []);

@@ -62,15 +62,18 @@ export async function testChanges(
     });
   });
 
-  await t.step("keepRow: first keeps the row that the table has, or the first of a call", async () => {
-    await run("create table k1 (id int primary key, a int, b int not null)");
-    await run("insert into k1 values (1, 0, 0)");
-    await withSink({ table: "k1", key: ["id"], keepRow: "first" }, async (sink) => {
-      await write(sink, [1, 2, 2].map((id, a) => record({ id, a: a + 1, b: 7 })));
-      await write(sink, [record({ id: 2, a: 9 })]);
-    });
-    assert.deepEqual(await run("select * from k1 order by id"), ["1,0,0", "2,2,7"]);
-  });
+  await t.step(
+    "keepRow: first keeps the row that the table has, or the first of a call",
+    async () => {
+      await run("create table k1 (id int primary key, a int, b int not null)");
+      await run("insert into k1 values (1, 0, 0)");
+      await withSink({ table: "k1", key: ["id"], keepRow: "first" }, async (sink) => {
+        await write(sink, [1, 2, 2].map((id, a) => record({ id, a: a + 1, b: 7 })));
+        await write(sink, [record({ id: 2, a: 9 })]);
+      });
+      assert.deepEqual(await run("select * from k1 order by id"), ["1,0,0", "2,2,7"]);
+    },
+  );
 
   await t.step("a tombstone deletes the row of its key", async () => {
     await run("create table c2 (id int primary key)");

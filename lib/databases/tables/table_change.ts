@@ -153,7 +153,9 @@ function checkPosition(known: TableFacts, newest: Newest | undefined): boolean {
     return false;
   }
   if (change !== "none" && method.key.length > 0) {
-    const reason = change === "restarted" ? "it was truncated or rewritten" : "it or its database has changed";
+    const reason = change === "restarted"
+      ? "it was truncated or rewritten"
+      : "it or its database has changed";
     reportReadAgain(status, name, { input: name, reason, isHarmless: true });
     return false;
   }

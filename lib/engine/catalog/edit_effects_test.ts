@@ -63,7 +63,10 @@ Deno.test("an edit that leaves old rows in a mirror names reread", () => {
   const mirror = changesOf();
   const steps = [{ filter: { where: "record.json.n > 2", deletes: true } }];
   assert.match(warningsOf(mirror, { ...mirror, steps }), /as the old steps.*`reread p TABLE`/);
-  assert.match(warningsOf({ ...mirror, ...sinkOf({ deletes: false }) }, mirror), /only the changes from now on/);
+  assert.match(
+    warningsOf({ ...mirror, ...sinkOf({ deletes: false }) }, mirror),
+    /only the changes from now on/,
+  );
   assert.equal(warningsOf(mirror, { ...mirror, ...sinkOf({ deletes: true, create: true }) }), "");
 });
 

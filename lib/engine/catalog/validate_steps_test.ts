@@ -130,7 +130,10 @@ Deno.test("a new mirror deletes rows that stop passing its filter, and a stored 
   const steps: Record<string, Partial<Stage>> = {
     source: { builtin: "postgres_changes" },
     paid: { builtin: "filter", config: new Map([["where", "record.json.paid"]]) },
-    sink: { builtin: "sqlite", config: new Map([["path", "a.db"], ["table", "t"], ["deletes", "true"]]) },
+    sink: {
+      builtin: "sqlite",
+      config: new Map([["path", "a.db"], ["table", "t"], ["deletes", "true"]]),
+    },
   };
   const stored = { ...spec, stages: spec.stages.map((it) => ({ ...it, ...steps[it.id] })) };
   const blocks = /^deletes: is missing, and the pipeline is a mirror/;

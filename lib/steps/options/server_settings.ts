@@ -15,7 +15,7 @@ export const SERVER_SETTINGS_OPTION: z.ZodOptional<z.ZodBoolean> = z.boolean().o
 
 /** For a sink or a lookup. On a node, it has no position that shows whether it has run in UTC before. */
 export function withJobSettings<T extends ServerSettings>(options: T, { mode }: StepContext): T {
-  if (mode.kind === "node") return options;
+  if (mode.job === undefined) return options;
   return { ...options, serverSettings: options.serverSettings ?? true };
 }
 

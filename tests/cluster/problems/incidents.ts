@@ -32,7 +32,7 @@ const EXPECTED = [
   "with-dlq: records_failing",
   "stream: pipeline_behind",
   "table: pipeline_behind",
-  "cached: cursor_misses_rows",
+  "cached: stage_blocked",
 ];
 
 const REASONS = {
@@ -41,6 +41,7 @@ const REASONS = {
   login: /refuses the login/,
   "sink-login": /refuses the login/,
   polled: /status 500/,
+  cached: /cache 1/,
 };
 
 /** Each path has its own fault, until the repair. */
@@ -188,8 +189,6 @@ export async function stageIncidents(
       await retryCli(node, "dead", "replay", "dying");
       assert.equal((await pipelineWhen(node, "dying", () => true)).dead_letters, 0);
     });
-    await expectProblems(views, ["cached: cursor_misses_rows"]);
-    await retryCli(node, "dismiss", "cached");
     await expectProblems(views, []);
     await retryCli(node, "status", "--check");
   });

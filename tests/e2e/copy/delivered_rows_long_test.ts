@@ -21,7 +21,8 @@ Deno.test("different rows with one key in a file fail, unless keepRow says which
     "far.csv": `id,a,b\n${many}0,ä0,y\n`,
   });
   const { path } = folder;
-  const load = (from: string, ...more: string[]) => copy(path, [from, "a.db", "--key", "id", ...more]);
+  const load = (from: string, ...more: string[]) =>
+    copy(path, [from, "a.db", "--key", "id", ...more]);
   const refused = await load("t.csv");
   assert.equal(refused.code, 1);
   assert.match(refused.err, /t\.csv has different rows with the key 1.*--write keepRow=last/);
@@ -44,7 +45,10 @@ Deno.test("a flattened object clears the columns that it has lost", async () => 
   });
   for (const file of ["1.jsonl", "2.jsonl"]) {
     const sink = "sqlite: { path: a.db, table: t, key: [id], create: true }";
-    await writeManifest(folder.path, `source: { file: ${file} }, steps: [{ flatten: {} }], sink: { ${sink} }`);
+    await writeManifest(
+      folder.path,
+      `source: { file: ${file} }, steps: [{ flatten: {} }], sink: { ${sink} }`,
+    );
     const { code, err } = await once(folder.path);
     assert.equal(code, 0, err);
   }
@@ -86,7 +90,12 @@ Deno.test("a sync behind steps drops lost columns, and fails a table that stays 
 Deno.test("a sync fires triggers only if they are accepted", async () => {
   await using folder = await jobFolder();
   const { path } = folder;
-  run(path, "a.db", "create table t (id integer primary key, n int)", "insert into t values (1, 1)");
+  run(
+    path,
+    "a.db",
+    "create table t (id integer primary key, n int)",
+    "insert into t values (1, 1)",
+  );
   run(
     path,
     "b.db",
@@ -115,7 +124,10 @@ Deno.test("a cursor of two times, or a key that does not rise, is refused", asyn
   const twoTimes = await copy(path, ["a.db", "b.db", ...flags]);
   assert.equal(twoTimes.code, 1);
   assert.match(twoTimes.err, /only "updated" changes would be missed; give --cursor one of them/);
-  await writeManifest(path, "source: { sqlite: { path: a.db, table: t } }, sink: { file: t.jsonl }");
+  await writeManifest(
+    path,
+    "source: { sqlite: { path: a.db, table: t } }, sink: { file: t.jsonl }",
+  );
   const textKey = await once(path, ["--data-dir", "other"]);
   assert.equal(textKey.code, 1);
   assert.match(textKey.err, /column "id" of table t does not rise.*set `cursor`/);

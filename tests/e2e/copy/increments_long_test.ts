@@ -18,8 +18,9 @@ Deno.test("with a data directory, the last file by name wins, and repeated keys 
     Object.fromEntries(months.map((month) => [`2026-${month}.csv`, fileOf(month)])),
   );
   const args = ["2026-*.csv", "shop.db", "--into", "t", "--key", "id", "--data-dir", "state"];
-  const { err } = await copy(folder.path, args);
-  assert.match(err, /7799 rows repeat the key of an earlier row/);
+  const { code, out, err } = await copy(folder.path, [...args, "-o", "json"]);
+  assert.equal(code, 0, err);
+  assert.match(out, /"repeatedKeys": ?7788\b/);
   const { run } = sqliteTarget(join(folder.path, "shop.db"));
   assert.deepEqual(await run("select month from t"), ["m12"]);
 });

@@ -153,7 +153,7 @@ Deno.test("the database does not guess what the types of a file have left open",
   ]);
 });
 
-Deno.test("advice about twelve tables does not hide that another one loses rows", async () => {
+Deno.test("advice about twelve tables does not hide that another one would lose rows", async () => {
   await using source = await openTarget();
   await using folder = await jobFolder();
   for (let i = 0; i < 12; i++) {
@@ -171,12 +171,12 @@ Deno.test("advice about twelve tables does not hide that another one loses rows"
     "t.db",
     ...flags.split(" "),
   ]);
-  assert.equal(code, 4, err);
-  assert.match(err, /^warning: copy\/from: .* of table visits .* rows are not read/m);
+  assert.equal(code, 1, err);
+  assert.match(err, /^table visits: .* rows would not be read/m);
   assert.equal(err.match(/has no index/g)?.length, 10, err);
   assert.match(err, /^warning: and 2 more of index_missing; .*"help index_missing"/m);
   assert.deepEqual(JSON.parse(out).problems.map((it: { code: string }) => it.code), [
-    "cursor_misses_rows",
+    "job_failed",
     ...Array(12).fill("index_missing"),
   ]);
 });

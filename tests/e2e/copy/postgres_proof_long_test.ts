@@ -144,14 +144,11 @@ Deno.test("replace proves its result in PostgreSQL, for an ordinary role", async
     assert.deepEqual(await ids(), ["7", "8"]);
   });
 
-  await t.step("trustTriggers turns a refusal into a warning", async () => {
+  await t.step("trustTriggers accepts what would be refused", async () => {
     await reset(
       `${OTHER}; ${trigger("trigger x after delete on t", "delete from other; return null")}`,
     );
-    assert.match(
-      String(await write({ replace: true, trustTriggers: true })),
-      /rows of table other/,
-    );
+    assert.deepEqual(await write({ replace: true, trustTriggers: true }), []);
     assert.deepEqual(await ids(), ["7", "8"]);
   });
 

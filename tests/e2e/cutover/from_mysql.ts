@@ -45,7 +45,11 @@ export async function testFromMysql(mirrors: TestMirrors, server: TestMysql): Pr
   await server.run(`create user mover; grant replication slave, replication client on *.* to mover;
     grant select, lock tables on sakila_from.* to mover`);
   const tables = ["language", "film", "posts"];
-  await mirror.apply({ tables, url: server.urlOf("sakila_from", "mover") });
+  await mirror.apply({
+    tables,
+    acceptUnlogged: ["cascades"],
+    url: server.urlOf("sakila_from", "mover"),
+  });
   const writes = (count: number) => `
     insert into film (title, language_id, data) values ('new ${count}', 1, '[]');
     delete from film where title = 'new ${count - 2}'`;

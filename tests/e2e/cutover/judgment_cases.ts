@@ -144,7 +144,7 @@ export const MARIADB_JUDGMENT_CASES: Cases = {
     await m.from(`create table p (id int primary key); create table bare (n int);
       create table t (id int primary key, p int, foreign key (p) references p (id) on delete cascade);
       insert into p values (1), (2); insert into t values (1, 1), (2, 2)`);
-    await m.apply({ tables: undefined });
+    await m.apply({ tables: undefined, acceptUnlogged: ["cascades"] });
     await cutover(m, "--prepare", FLAG);
     await m.from("delete from p where id = 1; insert into bare values (1)");
     assertHas(await cutover(m, FLAG), [

@@ -138,7 +138,7 @@ export const MYSQL_CASES: Readonly<Record<string, (m: MysqlMirror) => Promise<vo
   async "a move ends although cascades leave orphans"(m) {
     await m.from(`create table p (id int primary key); create table t (id int primary key, p int,
       slot int, constraint one unique (slot), constraint up foreign key (p) references p (id) on delete cascade)`);
-    await m.apply({ tables: undefined });
+    await m.apply({ tables: undefined, acceptUnlogged: ["cascades"] });
     const writes = (id: number) =>
       `insert into p values (${id}); insert into t values (${id}, ${id}, ${
         id % 2

@@ -57,9 +57,10 @@ async function runWithBreak(
   }
 }
 
+/** Only a job with a data directory applies the changes between its two snapshots. */
 async function checkKeyless(m: TestMirror, args: readonly string[]): Promise<void> {
   const { code, err } = await runWithBreak(m, "id int, v text", { args });
-  assert.deepEqual([code, await m.to(COUNTS)], [0, EACH_ONCE], err);
+  assert.deepEqual([code, await m.to(COUNTS)], [args.length > 0 ? 0 : 4, EACH_ONCE], err);
   assert.match(err, /table public.t is read from its start, since its read was interrupted/);
 }
 
@@ -71,14 +72,16 @@ export const JOB_CASES: Cases = {
     checkKeyless(m, ["--data-dir", "state"]),
 
   async "a job continues a table after its last key when the connection breaks"(m) {
-    const sink = { table: "t" };
+    const sink = { table: "t", deletes: false };
     const { code, err } = await runWithBreak(m, "id int primary key, v text", { sink });
-    assert.deepEqual([code, await m.to(COUNTS)], [0, EACH_ONCE], err);
+    assert.deepEqual([code, await m.to(COUNTS)], [4, EACH_ONCE], err);
     assert.match(err, /continues in a newer snapshot/);
   },
 
   async "a job fails if its sink cannot take back the rows of an interrupted table"(m) {
-    const { code, err } = await runWithBreak(m, "id int, v text", { sink: { table: "t" } });
+    const { code, err } = await runWithBreak(m, "id int, v text", {
+      sink: { table: "t", deletes: false },
+    });
     assert.equal(code, 1, err);
     assert.match(err, /public.t was interrupted, and cannot continue, since it has no key/);
   },

@@ -33,7 +33,7 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
         sink: undefined,
         // The second one gets ahead, so the crash repeats rows for it.
         sinks: [postgres, { url: postgres.url, table: "seen" }].map((postgres) => ({
-          postgres,
+          postgres: { ...postgres, deletes: false },
           batch: { maxRecords: 500 },
         })),
       });

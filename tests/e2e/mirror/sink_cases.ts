@@ -44,12 +44,12 @@ export const SINK_CASES: Cases = {
     }
   },
 
-  async "a sink with a key counts the deletes that it does not apply"(m) {
+  async "a sink with deletes: false keeps deleted rows"(m) {
     await m.from(T);
-    await m.apply({}, { key: ["id"], deletes: undefined });
+    await m.apply({}, { key: ["id"], deletes: false });
     await m.equal();
-    await m.from("delete from t where id < 3");
-    await m.says(/2 deletes were not applied.*`deletes: true`/);
+    await m.from("delete from t where id < 3; insert into t (id) values (9)");
+    await m.equal("values (1), (2), (3), (9)", "select id from t order by 1");
   },
 
   async "a refused change is left out once its row is corrected in the source"(m) {

@@ -154,7 +154,7 @@ export const POSTGRES_TARGET_ROWS_CASES: Cases = {
   async "refuse and replace need a sink with deletes"(m) {
     await seed(m);
     for (const targetRows of ["refuse", "replace"]) {
-      await m.apply({ targetRows }, { ...OWN, deletes: undefined });
+      await m.apply({ targetRows }, { ...OWN, deletes: false });
       await m.says(new RegExp(`${targetRows}\` needs a SQL sink with \`deletes: true\``));
     }
   },

@@ -56,11 +56,13 @@ async function checkVerify(m: MysqlMirror): Promise<void> {
   await m.equal("select * from t order by n");
 }
 
+const FILTERED = { acceptUnlogged: ["statements"] };
+
 /** It restarts the server. */
 async function checkExcluded(m: MysqlMirror): Promise<void> {
   const { server } = m;
   const database = `${m.name}_from`;
-  const plain = openChanges(server.urlOf(database), ["t"]);
+  const plain = openChanges(server.urlOf(database), ["t"], FILTERED);
   await plain.read();
   await m.whileStopped(() => server.restart([`--binlog-ignore-db=${database}`]));
   await m.from("update t set v = 'excluded'");
@@ -69,7 +71,6 @@ async function checkExcluded(m: MysqlMirror): Promise<void> {
   await m.whileStopped(() => server.restart(["--binlog-ignore-db=other"]));
   await m.equal(ALL);
   await m.says(/has run without logging .* had to be read again/);
-  await m.says(/the binary log lacks `truncate`/);
   await assert.rejects(plain.read(), /has run without logging .*offsets delete/);
 }
 
@@ -77,10 +78,10 @@ async function checkUnlogged(m: MysqlMirror): Promise<void> {
   const { server } = m;
   const database = `${m.name}_from`;
   await m.from(T);
-  await m.apply();
+  await m.apply(FILTERED);
   await m.equal(ALL);
   await checkExcluded(m);
-  const plain = openChanges(server.urlOf(database), ["t"]);
+  const plain = openChanges(server.urlOf(database), ["t"], FILTERED);
   await plain.read();
   await m.whileStopped(() => server.restart(["--skip-log-bin"]));
   await m.from("delete from t where id = 1; update t set v = 'x'");
@@ -91,10 +92,13 @@ async function checkUnlogged(m: MysqlMirror): Promise<void> {
   await m.whileStopped(() => server.restart(settings));
   await m.equal(ALL);
   await m.says(/has run without logging .* had to be read again/);
-  await m.says(/the binary log lacks `truncate`/);
+  await assert.rejects(
+    openChanges(server.urlOf(database), ["t"]).read(),
+    /the binary log lacks `truncate`.*`acceptUnlogged: \[statements\]`/,
+  );
   await assert.rejects(plain.read(), /has run without logging .*offsets delete/);
   // A request goes into a database that is logged.
-  await m.apply({ url: server.url, tables: [`${database}.t`] });
+  await m.apply({ url: server.url, tables: [`${database}.t`], ...FILTERED });
   await m.to("delete from t");
   await verified(m, { repair: true });
   await m.whileStopped(() => server.restart());
@@ -316,35 +320,39 @@ const CASES: Record<string, Case> = {
       await m.equal("select id, a, b from t order by 1");
     },
   ],
-  "cascades arrive, or a warning says that they do not": ["mysql", "postgres", async (m) => {
-    await m.from(
-      `${T}; create table child (id int primary key, foreign key (id) references t (id) on delete cascade);
+  "cascades that the log lacks block, and verify repairs accepted ones": [
+    "mysql",
+    "postgres",
+    async (m) => {
+      await m.from(
+        `${T}; create table child (id int primary key, foreign key (id) references t (id) on delete cascade);
       insert into child values (1), (2)`,
-    );
-    await m.apply({ tables: undefined });
-    await m.equal("select * from child order by 1");
-    await m.from("delete from t where id = 1");
-    await m.equal(ALL);
-    if (/foreign keys of .*child .*verify \w+ --repair/.test(await m.status())) {
+      );
+      if (m.server.flavor === "MariaDB") {
+        await m.apply({ tables: undefined });
+        await m.says(/foreign keys of .*child .*`acceptUnlogged: \[cascades\]`/);
+      }
+      await m.apply({ tables: undefined, acceptUnlogged: ["cascades"] });
+      await m.equal("select * from child order by 1");
+      await m.from("delete from t where id = 1");
+      await m.equal(ALL);
       await m.post("verify", { repair: true });
-    }
-    await m.equal("select * from child order by 1");
-  }],
-  "a foreign key with set null arrives, or a warning says that it does not": [
+      await m.equal("select * from child order by 1");
+    },
+  ],
+  "a foreign key with set null arrives, at the latest with verify": [
     "mysql",
     "postgres",
     async (m) => {
       const children = "select id, coalesce(parent, 0) from child order by 1";
       await m.from(`${T}; create table child (id int primary key, parent int,
       foreign key (parent) references t (id) on delete set null); insert into child values (1, 1), (2, 2)`);
-      await m.apply({ tables: undefined });
+      await m.apply({ tables: undefined, acceptUnlogged: ["cascades"] });
       await m.equal(children);
       await waitForEndOfRead(m);
       await m.from("delete from t where id = 1");
       await m.equal(ALL);
-      if (/foreign keys of .*child .*verify \w+ --repair/.test(await m.status())) {
-        await m.post("verify", { repair: true });
-      }
+      await m.post("verify", { repair: true });
       await m.equal(children);
     },
   ],

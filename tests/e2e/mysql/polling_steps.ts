@@ -37,9 +37,12 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
   });
 
   await t.step("a large table gets a warning if its cursor has no index", async () => {
-    await run("create table unindexed (n int) engine MyISAM; insert into unindexed values (null)");
+    await run("create table unindexed (n int) engine MyISAM; insert into unindexed values (1)");
     await run("insert into unindexed select n from unindexed;".repeat(14));
-    await read({ table: "unindexed", cursor: ["n"] });
+    await assert.rejects(
+      read({ table: "unindexed", cursor: ["n"] }),
+      /several rows have the same n/,
+    );
     assert.match(warnings.join(), /"n" of table unindexed has no index/);
   });
 
@@ -108,16 +111,14 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
       insert into events (id, n) values (1, 0), (2, 0);
       create user if not exists poller@'127.0.0.1'; grant select on polling.* to poller@'127.0.0.1'`,
       );
-      const source = open({
-        url: server.urlOf("polling", "poller"),
-        table: "events",
-        cursor: ["at"],
-      });
+      const options = { url: server.urlOf("polling", "poller"), table: "events", cursor: ["at"] };
+      await assert.rejects(read(options), /run `grant process on \*\.\* to 'poller'@'127.0.0.1'`/);
+      await run("grant process on *.* to poller@'127.0.0.1'");
+      const source = open(options);
       await source.waitFor(2);
       await run("update events set n = 1 where id = 1");
       assert.match((await source.waitFor(3))[2] ?? "", /^{"id":1,"at":".*\+00:00","n":1}$/);
       await source.stop();
-      assert.match(warnings.join("\n"), /run `grant process on \*\.\* to 'poller'@'127.0.0.1'`/);
     },
   );
 }

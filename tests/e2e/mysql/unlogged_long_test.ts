@@ -40,7 +40,7 @@ testMirrors("changes that MariaDB does not log", "installed", async (t, mirrors)
   );
 
   await t.step(
-    "a replica without log_slave_updates blocks, or warns if it is writable",
+    "a replica without log_slave_updates blocks, unless it is writable and that is accepted",
     async () => {
       await using replica = await server.copy(["--skip-log-slave-updates"]);
       await replica.run(`set global gtid_slave_pos = @@gtid_binlog_pos;
@@ -52,9 +52,12 @@ testMirrors("changes that MariaDB does not log", "installed", async (t, mirrors)
         "the table is replicated",
         () => replica.run("select 1 from t").catch(() => undefined),
       );
-      const source = openChanges(replica.url, ["t"]);
+      await assert.rejects(
+        openChanges(replica.url, ["t"]).read(),
+        /acceptUnlogged: \[replication\]/,
+      );
+      const source = openChanges(replica.url, ["t"], { acceptUnlogged: ["replication"] });
       await source.read();
-      assert.match(source.status.warnings.join(), /set log_slave_updates/);
       await replica.run("set global read_only = 1");
       await assert.rejects(source.read(), /set log_slave_updates/);
     },

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
-import { systemClock } from "../../../lib/base/system.ts";
 import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import { MYSQL_SOURCE } from "../../../lib/connectors/mysql/source.ts";
 import { readInJob } from "../../../lib/databases/tables/fixtures_test.ts";
 import { call, readAll, record, testContext, withSink } from "../../../lib/steps/fixtures_test.ts";
-import { StageNotices } from "../../../lib/steps/stage_notices.ts";
 import { writeInJob } from "../../support/job_writes.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
@@ -96,6 +94,14 @@ export async function testZones(t: Deno.TestContext, server: TestMysql): Promise
       const polled = readAll(MYSQL_SOURCE, poll, testContext());
       if (server.flavor === "MySQL") {
         await assert.rejects(polled, /would miss rows in an hour that repeats/);
+        const byId = (more: object) =>
+          readAll(
+            MYSQL_SOURCE,
+            { ...options, cursor: ["id"], follow: false, ...more },
+            testContext(),
+          );
+        assert.deepEqual((await byId({ table: "v" })).map((it) => JSON.parse(it)), ROWS);
+        await assert.rejects(byId({ query }), /have a timestamp in an hour that repeats/);
         return await assert.rejects(
           read,
           /2 rows of the query have a timestamp in an hour that repeats/,
@@ -106,26 +112,24 @@ export async function testZones(t: Deno.TestContext, server: TestMysql): Promise
     },
   );
 
-  await t.step("without the option it is UTC, with a warning", async () => {
+  await t.step("without the option a job has that zone, and a sink on a node blocks", async () => {
     const { payloads, warnings } = await readInJob(MYSQL_SOURCE, {
       url,
       query: "select date(at) d from t where id = 0",
     });
-    assert.deepEqual(payloads, ['{"d":"2026-03-02"}']);
-    assert.match(String(warnings), /runs in UTC, but in Test\/West.* NO_UNSIGNED_SUBTRACTION/);
-    const status = new StageNotices(systemClock);
-    await withSink(MYSQL_SINK, { url, table: "t" }, testContext({ status }), async (sink) => {
-      await call(sink, [record({ id: 9 })]);
-      await assert.rejects(call(sink, [record({ id: 8, at: TIMES[0] })]), /has no time zone/);
+    assert.deepEqual([payloads, warnings], [['{"d":"2026-03-01"}'], []]);
+    await withSink(MYSQL_SINK, { url, table: "t" }, testContext(), async (sink) => {
+      await assert.rejects(call(sink, [record({ id: 9 })]), /Test\/West.*set serverSettings/);
     });
-    assert.match(String(status.warnings), /runs in UTC/);
   });
 
-  await t.step("the server's warnings are passed on", async () => {
-    const query = "select group_concat(repeat('x', 600000)) as list from t";
-    assert.match(
-      String((await readInJob(MYSQL_SOURCE, { ...options, query })).warnings),
-      /cut by GROUP_CONCAT/i,
-    );
+  await t.step("a group_concat is whole, or fails", async () => {
+    const read = (length: string) =>
+      readInJob(MYSQL_SOURCE, {
+        ...options,
+        query: `select length(group_concat(repeat('x', ${length}))) as n from t`,
+      });
+    assert.deepEqual((await read("600000")).payloads, [`{"n":${ROWS.length * 600_001 - 1}}`]);
+    await assert.rejects(read("@@max_allowed_packet + 1"), /MySQL has cut a value of the query/);
   });
 }

@@ -76,8 +76,9 @@ Deno.test("roles without special rights: cascades, hidden rows and triggers lose
   );
   assert.match(
     await sync(1),
-    /table logs: the target has stored other values in "note", as in the row {"id":1}/,
+    /table logs: .*triggers of table logs would fire.*--write triggers=true/,
   );
+  assert.deepEqual(await target.run("select note from logs where id = 1"), ["a"]);
   await pair.assertEqual("select * from users", "select * from posts");
   await source.run("update users set name = 'y' where id = 1");
   await target.run("alter table logs enable row level security");

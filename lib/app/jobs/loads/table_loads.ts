@@ -345,6 +345,14 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       return targets.noteReplaced(replaced.load.id, output.filledTargets ?? []);
     }
     targets.addOutput(output);
+    // A sink accepts equal rows of one key, but these were different rows of the source.
+    const count = output.repeatedKeyCount ?? 0;
+    if (count === 0) return;
+    this.kept.warn(
+      "target_lost_rows",
+      `${this.source.spec.id}/${stageId}: the steps give several rows the same key, so ` +
+        `${count} of them are overwritten; keep keys distinct, as a mask with a hash does, or give the sink a key`,
+    );
   }
 
   #findRunning(record: StepRecord): RunningTable | undefined {

@@ -53,7 +53,7 @@ Deno.test("lookups in PostgreSQL", async (t) => {
   });
 
   await t.step(
-    "a query runs in the server's zone with serverSettings, or gets a warning",
+    "a query runs in the server's zone with serverSettings, and blocks a node without it",
     async () => {
       await sql.unsafe(
         `alter database ${new URL(url).pathname.slice(1)} set timezone = 'Asia/Tokyo'`,
@@ -61,9 +61,10 @@ Deno.test("lookups in PostgreSQL", async (t) => {
       const query = "select 1 as id, timestamptz '2026-03-01 20:00Z'::date as day";
       await using inZone = open({ query, serverSettings: true });
       assert.deepEqual(await inZone.ask("1"), ['{"id":1,"day":"2026-03-02"}']);
-      await using inUtc = open({ query });
+      await using inUtc = open({ query, serverSettings: false });
       assert.deepEqual(await inUtc.ask("1"), ['{"id":1,"day":"2026-03-01"}']);
-      assert.match(inUtc.notices.warnings.join(), /runs in UTC, but in Asia\/Tokyo/);
+      await using unstated = open({ query });
+      await assert.rejects(unstated.ask("1"), /Asia\/Tokyo.*set serverSettings/);
       await sql.unsafe(`alter database ${new URL(url).pathname.slice(1)} reset timezone`);
     },
   );
