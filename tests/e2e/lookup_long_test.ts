@@ -121,7 +121,7 @@ Deno.test("a miss clears the flattened columns of a row, and long decimals are d
     steps: [{ dedupe: { key: record.json.customer, within: 1h } }, ${
       JSON.stringify({ lookup })
     }, { set: { payer: record.json.buyer } }, { flatten: {} }],
-    sink: { sqlite: { path: shop.db, table: orders, key: [id], create: true } }`,
+    sink: { sqlite: { path: shop.db, table: orders, key: [id], keepRow: last, create: true } }`,
   );
   const { code, err } = await once(folder.path);
   assert.equal(code, 0, err);
@@ -141,7 +141,7 @@ Deno.test("a miss in a file clears the flattened columns of a row", async () => 
     `source: { file: in.jsonl }, steps: [${
       JSON.stringify({ lookup })
     }, { set: { n: "1" } }, { flatten: {} }],
-    sink: { sqlite: { path: shop.db, table: orders, key: [id], create: true } }`,
+    sink: { sqlite: { path: shop.db, table: orders, key: [id], keepRow: last, create: true } }`,
   );
   const { code, err } = await once(folder.path);
   assert.equal(code, 0, err);

@@ -12,7 +12,7 @@ import type { Options } from "./options.ts";
 /** JSON grows at most so many times as BSON: a digit in a list can become a decimal, and a key is sent twice. */
 const MAX_GROWTH = 32;
 
-type KeyOptions = Pick<Options, "key" | "merge" | "deletes">;
+type KeyOptions = Pick<Options, "key" | "keepRow" | "merge" | "deletes">;
 
 export type Write = {
   readonly operation: AnyBulkWriteOperation;
@@ -44,7 +44,7 @@ function checkSize(record: StepRecord, write: Write): Write {
 
 function createKeyedWrite(
   record: StepRecord,
-  { key, merge, deletes }: KeyOptions,
+  { key, keepRow, merge, deletes }: KeyOptions,
   documents: Documents,
 ): Write {
   const change = record.mayBeChange ? record.change : undefined;
@@ -61,6 +61,7 @@ function createKeyedWrite(
   const document = documents.fromPayload(json, shape);
   const filter = toFilter(document, key);
   if (op === "delete") return { operation: { deleteOne: { filter } }, document };
+  if (keepRow === "first") return toInsertIfAbsent(filter, document);
   const isWhole = change?.unchanged === undefined;
   if (isWhole && !merge) {
     return { operation: { replaceOne: { filter, replacement: document, upsert: true } }, document };
@@ -69,6 +70,19 @@ function createKeyedWrite(
   const update = [{ $replaceWith: { $mergeObjects: ["$$ROOT", { $literal: document }] } }];
   const upsert = isWhole || shape?.isPartial !== true;
   return { operation: { updateOne: { filter, update, upsert } }, document };
+}
+
+function toInsertIfAbsent(filter: Fields, document: Fields): Write {
+  const path = document.keys().find((name) => /^\$|\./.test(name));
+  if (path !== undefined) {
+    throw new RecordError(
+      `with keepRow: first, MongoDB would take the field ${
+        formatValue(path)
+      } for a path; rename it`,
+    );
+  }
+  const update = { $setOnInsert: document };
+  return { operation: { updateOne: { filter, update, upsert: true } }, document };
 }
 
 function toFilter(document: Fields, key: readonly string[]): Fields {

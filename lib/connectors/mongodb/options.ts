@@ -24,6 +24,11 @@ export const OPTIONS = z.strictObject({
   key: keyNames(KEY_FIELD).meta({
     description: "Fields that identify a document, which a record then replaces",
   }),
+  keepRow: z.enum(["first", "last"]).optional().meta({
+    description:
+      "Which document of a key stays, by default the last; `first` also keeps one that the collection has",
+    since: 9,
+  }),
   merge: z.boolean().default(false).meta({
     description: "Whether a document keeps the fields that its record lacks; needs `key`",
   }),
@@ -37,6 +42,12 @@ export const OPTIONS = z.strictObject({
 }).refine(({ key, merge }) => !merge || key.length > 0, {
   path: ["key"],
   error: "is missing; merge needs it",
+}).refine(({ key, keepRow }) => keepRow === undefined || key.length > 0, {
+  path: ["key"],
+  error: "is missing; keepRow needs it",
+}).refine(({ keepRow, merge, deletes }) => keepRow !== "first" || !(merge || deletes), {
+  path: ["keepRow"],
+  error: "cannot be combined with merge or deletes; remove one",
 }).superRefine(({ url, database, tls }, context) => {
   if (!isUrl(url)) return;
   const hasCa = typeof tls === "object" && tls.ca !== undefined;

@@ -71,7 +71,7 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
 
   await t.step("a node does not choose the zone of a time without one", async () => {
     const write = async (more: object) => {
-      const records = [record({ id: 7, at: TIMES[0] })];
+      const records = [record({ id: 7, at: TIMES[0], zone: null, loaded: null })];
       await withSink(POSTGRES_SINK, { url, table: "t", ...more }, testContext(), async (sink) => {
         await call(sink, records);
       });

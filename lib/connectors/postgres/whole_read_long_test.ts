@@ -204,6 +204,7 @@ Deno.test("whole reads of PostgreSQL", async (t) => {
     const refused = await run(query, ["--data-dir", "a"]);
     assert.equal(refused.code, 1);
     assert.match(refused.err, /without --data-dir can read a query without `cursor`/);
+    await Deno.remove(`${folder}/o.jsonl`);
     const partial = await run("table: invoice, cursor: [state]", ["--data-dir", "b"]);
     assert.equal(partial.code, 1);
     assert.match(partial.err, /1 rows of table invoice with null in a cursor column/);

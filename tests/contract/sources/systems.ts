@@ -143,7 +143,7 @@ export async function startSystems(stack: AsyncDisposableStack, folder: string):
           spec: {
             ..."file" in source && { node },
             source,
-            sink: { postgres: { url, table: `${run}_${name}`, create: true } },
+            sink: { postgres: { url, table: `${run}_${name}`, create: true, deletes: false } },
           },
         })
       );

@@ -106,6 +106,9 @@ async function checkMerge(mongo: TestMongo): Promise<void> {
     '{"id":1,"own":true,"a":{"c":"$own"},"x.y":1}',
     '{"id":2}',
   ]);
+  const repeats = [{ id: 2, n: 1 }, { id: 3, n: 2 }, { id: 3, n: 3 }];
+  await write(mongo, { collection: "merged", key: ["id"], keepRow: "first" }, repeats);
+  assert.deepEqual((await mongo.read("merged")).slice(1), ['{"id":2}', '{"id":3,"n":2}']);
 }
 
 async function checkTimeSeries(mongo: TestMongo): Promise<void> {
