@@ -77,8 +77,8 @@ Deno.test("a node polls PostgreSQL", async (t) => {
   });
 
   await t.step("no transaction waits for a sink, and a warning ends with its cause", async () => {
-    await run(`create table paged (id int generated always as identity (cache 5) primary key);
-      insert into paged select from generate_series(1, 60)`);
+    await run(`create table paged (id int primary key);
+      insert into paged select generate_series(1, 60)`);
     const sessions = new Set<string>();
     const onPush = async (): Promise<void> => {
       const found = await run(
@@ -93,8 +93,9 @@ Deno.test("a node polls PostgreSQL", async (t) => {
       { onPush },
     );
     await source.waitFor(60);
-    assert.match(status.warnings.join(), /has cache 5/);
-    await run("alter sequence paged_id_seq cache 1; insert into paged default values");
+    assert.match(status.warnings.join(), /does not come from a sequence/);
+    await run(`alter table paged alter id add generated always as identity (start 61);
+      insert into paged default values`);
     await source.waitFor(61);
     await until("no warning", () => status.warnings.length === 0 || undefined);
     await source.stop();
