@@ -300,7 +300,7 @@ docs/guarantees.md:
         name: "the rows of a detached partition are deleted"
     A row stops passing a `filter` without `deletes`, or a step is edited:
       - file: lib/engine/catalog/validate_steps_test.ts
-        name: "a filter that would leave rows in a mirror gets a warning"
+        name: "a new mirror deletes rows that stop passing its filter, and a stored one blocks"
       - file: lib/engine/catalog/edit_effects_test.ts
         name: "an edit that leaves old rows in a mirror names reread"
     A table has no key:
@@ -484,7 +484,7 @@ docs/mysql.md:
         runBy: tests/e2e/mysql/servers_long_test.ts
     a replica without `log_slave_updates`:
       - file: tests/e2e/mysql/unlogged_long_test.ts
-        name: a replica without log_slave_updates blocks, or warns if it is writable
+        name: a replica without log_slave_updates blocks, unless it is writable and that is accepted
     a session logs statements, or parts of rows or of JSON values:
       - file: tests/e2e/mysql/changes_steps.ts
         name: an event that cannot be decoded blocks the source before it
@@ -494,10 +494,10 @@ docs/mysql.md:
         runBy: tests/e2e/mysql/servers_long_test.ts
     a foreign key with `cascade` or `set null`, before MySQL 9.6 and on MariaDB:
       - file: tests/e2e/mysql/mirror_steps.ts
-        name: a foreign key with set null arrives, or a warning says that it does not
+        name: a foreign key with set null arrives, at the latest with verify
         runBy: tests/e2e/mysql/servers_long_test.ts
       - file: tests/e2e/mysql/mirror_steps.ts
-        name: cascades arrive, or a warning says that they do not
+        name: cascades that the log lacks block, and verify repairs accepted ones
         runBy: tests/e2e/mysql/servers_long_test.ts
     an XA transaction:
       - file: tests/e2e/mysql/changes_steps.ts
