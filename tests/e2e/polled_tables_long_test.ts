@@ -93,12 +93,12 @@ Deno.test("a node polls PostgreSQL", async (t) => {
       { onPush },
     );
     await source.waitFor(60);
+    assert.match([...sessions].join(" "), /^\d+,idle$/);
     assert.match(status.warnings.join(), /does not come from a sequence/);
     await run(`alter table paged alter id add generated always as identity (start 61);
       insert into paged default values`);
     await source.waitFor(61);
     await until("no warning", () => status.warnings.length === 0 || undefined);
     await source.stop();
-    assert.match([...sessions].join(" "), /^\d+,idle$/);
   });
 });

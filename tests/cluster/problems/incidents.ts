@@ -41,7 +41,7 @@ const REASONS = {
   login: /refuses the login/,
   "sink-login": /refuses the login/,
   polled: /status 500/,
-  cached: /cache 1/,
+  cached: /do not fit its input/,
 };
 
 /** Each path has its own fault, until the repair. */
