@@ -58,7 +58,7 @@ function transform(
   const reshape = reshapeOf(stage);
   const kind = findStep("transform", stage.builtin);
   const isComplete = kind?.rows?.listsAllFields?.(optionsOf(kind, stage)) === true;
-  const added = kind?.rows?.addedFields?.(optionsOf(kind, stage));
+  const added = isComplete ? [] : kind?.rows?.addedFields?.(optionsOf(kind, stage));
   return tables.flatMap((table) => {
     if (skipsTable(stage, table.metadata)) return table;
     const shape = reshape?.(table.shape, table.metadata);

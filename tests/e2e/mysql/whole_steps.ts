@@ -85,7 +85,9 @@ export async function testWholeReads(t: Deno.TestContext, server: TestMysql): Pr
   });
 
   await t.step("an excluded column needs no privilege", async () => {
-    await run("create user narrow; grant select (id, state) on invoice to narrow");
+    await run(
+      "create user narrow; grant select (id, state) on invoice to narrow; grant process on *.* to narrow",
+    );
     const options = {
       url: server.urlOf("whole", "narrow"),
       table: "invoice",

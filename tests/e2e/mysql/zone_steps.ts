@@ -23,7 +23,8 @@ const ROWS = TIMES.map((time, id) => ({ id, at: `${time}+00:00` }));
 
 export async function testZones(t: Deno.TestContext, server: TestMysql): Promise<void> {
   await server.run(
-    `create database zones; create user zones; grant all on zones.* to zones; ${CREATE_ZONE};
+    `create database zones; create user zones; grant all on zones.* to zones;
+    grant process on *.* to zones; ${CREATE_ZONE};
     set global time_zone = 'Test/West', global sql_mode = 'NO_UNSIGNED_SUBTRACTION,ONLY_FULL_GROUP_BY'`,
   );
   await using stack = new AsyncDisposableStack();
