@@ -13,7 +13,7 @@ export type Value = null | string | number | bigint | Uint8Array;
 const SHORT_FRACTION = /^(?=.{3,15}$)-?\d+\.\d+$/;
 
 /** The type of a new column. Without one, SQLite does not round numbers that are stored as text. */
-export function typeOf(type: FieldType, blobs = false): string {
+export function typeOf(type: FieldType, blobs = true): string {
   if (type.kind === "bytes" && blobs) return "blob";
   if (type.kind === "integer") return type.isSigned || type.bits < 64 ? "integer" : "";
   if (type.kind === "decimal") return "";

@@ -139,13 +139,18 @@ export const POSTGRES_TARGET_ROWS_CASES: Cases = {
     await m.from(`${tables}; insert into t values (1); insert into u values (1, 1)`);
     await m.to(`${tables}; create role ${m.name} login; grant all on t, u to ${m.name}`);
     const url = m.mirrors.urlOf(`${m.name}_to`).replace("postgres@", `${m.name}@`);
-    await m.apply({ ...ALL, targetRows: "replace" }, { ...OWN, url });
+    const apply = (more: object = {}) =>
+      m.apply({ ...ALL, targetRows: "replace" }, { ...OWN, url, ...more });
+    await apply();
+    await m.says(/foreign keys of table t would fire.*`triggers: true`/);
+    await apply({ triggers: true });
     await m.equal(U_ROWS);
     await waitForEndOfRead(m);
     await m.post("reread", { table: "t" });
     const grant = await m.says(/would change rows of table u through a foreign key; run `(.+?)`/);
     assert.deepEqual(await m.to(U_ROWS), ["1,1"]);
     await m.to(`${grant}; insert into t values (9)`);
+    await apply();
     await m.whileStopped(() => Promise.resolve());
     await m.equal(T_ROWS);
     assert.deepEqual(await m.to(U_ROWS), ["1,1"]);

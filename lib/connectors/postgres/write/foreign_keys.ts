@@ -118,7 +118,7 @@ export async function refuseCascades(query: Query, table: string): Promise<void>
     throw new PermanentError(
       `table ${table} is emptied before it is read, which would change rows of table ${referrer} ` +
         `through a foreign key; run \`grant set on parameter session_replication_role to ${role}\`, ` +
-        "then disable and enable the pipeline",
+        "remove `triggers` from the sink, then disable and enable the pipeline",
     );
   }
 }

@@ -360,7 +360,7 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   /** A truncate that no transaction of the source has made precedes the rows of its table. */
   #isRefill(row: Row): boolean {
-    return this.#mayMute(row) && row.record.transaction === undefined;
+    return row.isChange && row.record.transaction === undefined;
   }
 
   #mayMute(row: Row | undefined): boolean {
