@@ -23,7 +23,7 @@ Other records pass unchanged, with their [types](../types.md). So do the deletes
   ),
   check: (written) =>
     Object.entries(written).flatMap(([reason, it]) => checkExpression(reason, it)),
-  rows: { reshape: (shape) => shape, listsAllFields: () => true },
+  rows: { reshape: (shape) => shape, listsAllFields: () => true, addedFields: () => [] },
   create: (options, context) => {
     const rules = Object.entries(options);
     return transformEach(

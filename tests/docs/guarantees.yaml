@@ -298,7 +298,7 @@ docs/guarantees.md:
         name: a file gets a truncate before the rows that are read again
       - file: tests/e2e/mirror/rare_cases_long_test.ts
         name: "the rows of a detached partition are deleted"
-    A row stops passing a `filter` without `deletes`, or a step is edited:
+    "A row stops passing a `filter` with `deletes: false`, or a step is edited":
       - file: lib/engine/catalog/validate_steps_test.ts
         name: "a new mirror deletes rows that stop passing its filter, and a stored one blocks"
       - file: lib/engine/catalog/edit_effects_test.ts

@@ -90,11 +90,6 @@ export const ADVICE_CODES = {
     meaning: "Records were sent again, and the target has recognized them.",
     remedy: "no action is needed",
   },
-  keys_repeated: {
-    effect: "advice",
-    meaning: "Several rows of the input have the same key, and the target keeps the last one.",
-    remedy: "if they are different rows, add columns to the key",
-  },
   database_setup: {
     effect: "advice",
     meaning: "A setting, privilege or definition of a database limits what a step can do.",

@@ -29,8 +29,9 @@ export const STEP_CODES = {
   },
   delivery_unconfirmed: {
     effect: "loss",
-    meaning: "Records count as delivered, although the target may not have stored them.",
-    remedy: "check the target, and send missing records again",
+    meaning:
+      "Records count as delivered, although another service at the same address may have got them.",
+    remedy: "check both services, and send missing records again",
   },
   target_lost_rows: {
     effect: "loss",
@@ -81,17 +82,6 @@ export const STEP_CODES = {
     meaning: "The rows of a target differ from those of its source, or can differ.",
     remedy:
       "correct the cause, then load the rows again, as with copy --sync; for a mirror, run verify --repair",
-  },
-  changes_not_logged: {
-    effect: "changed",
-    meaning:
-      "The log of the source database leaves out some changes, so the target does not get them.",
-    remedy: "correct the settings of the database, then run verify --repair",
-  },
-  triggers_fire: {
-    effect: "changed",
-    meaning: "Triggers or foreign keys of the target act on the copied rows, and can change them.",
-    remedy: "disable them in the target, then load the rows again",
   },
   input_refused: {
     effect: "stalled",
