@@ -82,7 +82,7 @@ and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credential
 | a sink refuses one record, and accepts the next           | a dead letter; the others are written once                    |
 | a sink refuses every record, or cannot be reached         | the stage is blocked until that is repaired                   |
 | another system takes more than 5 s to answer              | the stage says what it waits for, until the call's time limit |
-| \`keep\` misses a field, and a record has a similar one     | a dead letter                                                 |
+| \`keep\` or \`columns\` misses a field beside a similar one   | a dead letter                                                 |
 | a step names a field that was in no record                | a warning                                                     |
 | a stored pipeline has options that \`validate\` now refuses | the stage is blocked, and names the option                    |
 

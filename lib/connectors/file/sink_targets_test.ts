@@ -165,12 +165,16 @@ Deno.test("a record that needs more columns than the limit is a dead letter", ()
     assert.match(results.join(), /^done,the file would have 16385 columns.*,done$/);
   }));
 
-Deno.test("a column that no record has causes a warning, until one has it", () =>
+Deno.test("a column that no record has causes a warning until one has it, and a similar field is a dead letter", () =>
   withFolder(async (folder) => {
     const status = new StageNotices(systemClock);
     const options = { path: `${folder}/a.csv`, format: "csv", columns: ["id", "emial", "a.b"] };
     const sink = openStep(FILE_SINK, options, testContext({ folder, status }));
-    await call(sink, [record({ id: null, email: "x" }), record({ a: { b: 1 } })]);
+    const results = await call(sink, [
+      record({ id: null, email: "x" }),
+      record({ id: 1, a: { b: 1 } }),
+    ]);
+    assert.match(JSON.stringify(results), /emial was in no record so far, and this one has email/);
     assert.match(status.warnings.join("\n"), /^the field emial was in no record.*email\?$/);
     await call(sink, [record({ emial: "x" })]).finally(() => sink.close());
     assert.deepEqual(status.warnings, []);

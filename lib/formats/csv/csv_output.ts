@@ -215,7 +215,9 @@ export class CsvOutput {
     });
     return this.#join(columns.map((name, i) => {
       const found = values[i] ?? nestedValue(objects, name);
-      if (this.options.columns !== undefined) this.missing.note(name, found !== undefined, record);
+      if (this.options.columns !== undefined) {
+        this.missing.noteKept(name, found !== undefined, record, columns);
+      }
       return this.#format(found, i, columns, shape);
     }));
   }
