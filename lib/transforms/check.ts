@@ -10,8 +10,8 @@ export const CHECK = transform({
   summary: "Makes a dead letter of each record that breaks a rule",
   details:
     `Each key is a reason, and its value is a condition that a good record meets. A record becomes a dead letter with the reasons of
-all its false conditions. A condition that cannot be evaluated, as on a missing field, counts as false. For an optional field, write
-\`!has(record.json.price) || record.json.price >= 0\`.
+all its false conditions. A condition that cannot be evaluated, as on a missing field, counts as false. For a field that can be missing or null, write
+\`record.json.?price.orValue(null) == null || record.json.price >= 0\`.
 
 Other records pass unchanged, with their [types](../types.md). So do the deletes and truncates of a [mirror](../mirror.md).`,
   example: `check:

@@ -138,6 +138,7 @@ export class Job {
     const hasFault = node.specs.some(({ id }) => this.parts.faults.find(id));
     const ending = ofInput || (hasDead ? "dead_letters" : hasFault ? "fault" : "succeeded");
     const errors = await finish(outcome.kind !== "finished" ? "failed" : ending);
+    const hasFailedAtEnd = errors.length > 0;
     errors.push(...vanished.flatMap(describeVanished), ...empty);
     const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
     const repeatedKeys = new Map(
@@ -152,6 +153,7 @@ export class Job {
       errors: [...outcome.errors, ...errors].map((it) => {
         return { failureKind: this.#failureKinds.get(`${it.pipelineId}/${it.stageId}`), ...it };
       }),
+      hasFailedAtEnd,
       ledgers,
       discarded,
       repeatedKeys,

@@ -48,6 +48,8 @@ export type JobOptions = Omit<JobNodeOptions, "storage"> & {
 export type JobResult = {
   readonly kind: "finished" | "interrupted" | "failed";
   readonly errors: readonly Problem[];
+  /** Whether a sink has failed after its last record, as for different rows with one key. */
+  readonly hasFailedAtEnd: boolean;
   /** The counts of this run, by pipeline. */
   readonly ledgers: ReadonlyMap<string, Ledger>;
   /** The number of delivered records that are in no target, since nothing was committed; by pipeline. */

@@ -104,6 +104,10 @@ const REFUSED: readonly [files: Files, refusal: RegExp, options?: object, rows?:
     "Bob|2",
     "Total sales|3",
   ]],
+  [{ "a.csv": "who,n\nA,1\nB,4\nC,2\nD,8\n,15\n" }, /skipFooter: 1/],
+  [{ "a.csv": 'who,in,n\nA,USD,"$1,000.00"\nB,USD,$30.00\nTotal,USD,"$1,030.00"\n' }, /skipFooter/],
+  [{ "a.csv": "wer;n\nA;40,5\nB;2\nGesamtergebnis;42,5\n" }, /skipFooter: 1/],
+  [{ "a.csv": "who\nAnn\nBob\n(2 rows)\n" }, /skipFooter: 1/],
   [{ "a.csv": "1,Ann\n2,Bob\n" }, /header: false/, { header: false }, ["1|Ann", "2|Bob"]],
   [{ "a.tsv": 'id\tsize\n1\t"12\n2\tx\n3\t15"\n' }, /quote: none/, { quote: "none" }, [
     '1|"12',

@@ -100,8 +100,7 @@ class CsvFormat implements RecordFormat {
       // Above a header, such a row is only a margin.
       return !hasHeader && line.startsWith(delimiter) ? "empty" : [];
     });
-    const hasFooter = looksForFooter(options) && names.length > 1;
-    this.findFooter = hasFooter ? (lines) => this.#findFooter(lines) : undefined;
+    this.findFooter = looksForFooter(options) ? (lines) => this.#findFooter(lines) : undefined;
     this.#prefixes = names.map((name, i) => `${i === 0 ? "{" : ","}${JSON.stringify(name)}:`);
     this.#namedCount = header.namedCount;
     this.#headers = header.rows.flatMap(({ values = [] }) => values.length > 1 ? [values] : []);

@@ -8,11 +8,16 @@ type Cells = readonly string[];
 /** A footer has at most so many rows. */
 export const LAST_ROWS = 12;
 
+/** Among fewer rows, one is often the sum of the others by chance. */
+const BARE_SUM_ROWS = 4;
+
 const TOTAL =
-  /^((grand |sub-?)?totals?( g[eé]n[eé]ral)?|sum|(gesamt)?summe|(ins)?gesamt|totale|totaal|итого|合[计計]|总计)\s*:?$/i;
+  /^((grand |sub-?)?totals?( g[eé]n[eé]ral)?|sum|(gesamt)?summe|gesamtergebnis|(ins)?gesamt|totale|totaal|итого|合[计計]|总计)\s*:?$/i;
 /** Such a label can also be a name, as `Total Recall` is. */
 const WITH_TOTAL = /\b((sub)?totals?|sum|summe|gesamt)\b/i;
 const REMARK = /^((sources?|notes?|quelle)\s*:|©)/i;
+/** The last line of the output of psql and sqlcmd. */
+const ROW_COUNT = /^\(\d+ rows?( affected)?\)$/;
 const SENTENCE = /\S \S+ \S/;
 
 /** `skipFooter: 0` says that the last rows are data. A log has no end. */
@@ -23,7 +28,7 @@ export function looksForFooter({ offersItems, skipFooter, follow }: FormatOption
 /** A quick test of the last row. Without it, `findDoubtfulFooter` finds nothing. */
 export function mayEndFooter(row: Cells): boolean {
   const filled = filledOf(row);
-  return filled.length === 1 || isTotalLabel(filled[0] ?? "");
+  return filled.length === 1 || row[0]?.trim() === "" || isTotalLabel(filled[0] ?? "");
 }
 
 /** `rows`: the last rows with a value. `isLoaded` is false for one that becomes a dead letter anyway. */
@@ -31,6 +36,9 @@ export function findDoubtfulFooter(
   rows: readonly Cells[],
   isLoaded: (row: Cells) => boolean = () => true,
 ): DoubtfulFooter | undefined {
+  const last = rows.at(-1) ?? [];
+  const isAlone = ROW_COUNT.test(filledOf(last).join()) || isBareSum(last, rows.slice(0, -1));
+  if (isAlone && isLoaded(last)) return describeFooter([last]);
   let start = rows.length;
   const first = Math.max(1, rows.length - LAST_ROWS);
   const dataEnd = rows.findLastIndex((row) => filledOf(row).length > 1 && !hasTotalLabel(row)) + 1;
@@ -42,7 +50,10 @@ export function findDoubtfulFooter(
     if (!isLine && !isTotal(row, data) && !isRemark(row, data)) break;
   }
   const footer = rows.slice(start);
-  if (!footer.some(isLoaded)) return undefined;
+  return footer.some(isLoaded) ? describeFooter(footer) : undefined;
+}
+
+function describeFooter(footer: readonly Cells[]): DoubtfulFooter {
   const { length: count } = footer;
   const subject = count === 1 ? "the last row looks" : `the last ${count} rows look`;
   const text = `${subject} like a footer, ${quote(filledOf(footer[0] ?? []).join())}; set ` +
@@ -62,12 +73,30 @@ function isTotal(row: Cells, data: readonly Cells[]): boolean {
   return TOTAL.test(label) && texts.length === 0;
 }
 
+/** Whether the row has only numbers, one of them a sum, and lacks the name that each row above it has. */
+function isBareSum(row: Cells, data: readonly Cells[]): boolean {
+  if (row[0]?.trim() !== "" || data.length < BARE_SUM_ROWS) return false;
+  return data.every((it) => it[0]?.trim()) &&
+    filledOf(row).every((it) => guessKind(it) === "number") && hasSum(row, data);
+}
+
 function hasSum(row: Cells, data: readonly Cells[]): boolean {
   return row.some((cell, i) => {
-    const numbers = data.map((it) => Number(it[i])).filter((it) => it !== 0 && !Number.isNaN(it));
+    const numbers = data.map((it) => toAmount(it[i] ?? "")).filter((it) =>
+      it !== 0 && !Number.isNaN(it)
+    );
     const sum = numbers.reduce((total, it) => total + it, 0);
-    return numbers.length > 1 && Math.abs(sum - Number(cell)) < 1e-9 * Math.abs(sum);
+    return numbers.length > 1 && Math.abs(sum - toAmount(cell)) < 1e-9 * Math.abs(sum);
   });
+}
+
+/** Reads `$1,030.00` and `42,5`. A comma before three digits separates thousands. */
+function toAmount(text: string): number {
+  const bare = text.replaceAll(/[$€£¥'\s]/g, "");
+  const hasDecimalComma = /,(\d\d?|\d{4,})$/.test(bare);
+  return Number(
+    hasDecimalComma ? bare.replaceAll(".", "").replace(",", ".") : bare.replaceAll(",", ""),
+  );
 }
 
 function isRemark(row: Cells, data: readonly Cells[]): boolean {

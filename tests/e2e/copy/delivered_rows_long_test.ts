@@ -31,9 +31,12 @@ Deno.test("different rows with one key in a file fail, unless keepRow says which
   assert.deepEqual(run(path, "a.db", "select * from t"), ["1,2,20"]);
   assert.equal((await load("equal/*.csv", "--into", "equal")).code, 0);
   assert.deepEqual(run(path, "a.db", "select a from equal where id = 0"), ["new"]);
-  const far = await load("far.csv");
-  assert.equal(far.code, 1);
-  assert.match(far.err, /has different rows with the same key/);
+  for (const _ of [1, 2]) {
+    const far = await load("far.csv", "--data-dir", "st");
+    assert.equal(far.code, 1);
+    assert.match(far.err, /has different rows with the same key/);
+  }
+  assert.equal((await load("far.csv", "--data-dir", "st", "--write", "keepRow=last")).code, 0);
 });
 
 Deno.test("a flattened object clears the columns that it has lost", async () => {

@@ -17,6 +17,8 @@ export class FileLoads extends SourceLoads implements FileIncrement {
   readonly kind = "files";
   /** The offset from which this run reads each file, by the id of its entry. */
   readonly #starts = new Map<string, number>();
+  /** Whether the next run reads the files of this one again, if a key makes that safe. So a refusal stays until its cause is gone. */
+  reopensFiles = false;
   #stamps: Promise<readonly (Stamp | undefined)[]> | undefined;
 
   get isFirstRun(): boolean {
@@ -51,6 +53,15 @@ export class FileLoads extends SourceLoads implements FileIncrement {
   async findDeadLetters(id: string): Promise<Ranges> {
     const stamps = await this.#readStamps();
     return addRanges([], stamps.flatMap((it) => it?.id === id ? [it.range] : []));
+  }
+
+  protected override async endTargets(): Promise<void> {
+    await super.endTargets();
+    const { list } = this.kept;
+    for (const id of this.reopensFiles && this.rules.key.length > 0 ? this.#starts.keys() : []) {
+      const load = list.get(id) as FileLoad | undefined;
+      if (load) list.put({ ...load, settled: 0, written: [], mark: undefined, isComplete: false });
+    }
   }
 
   /** A line that a finished run has read again is written, or has a new dead letter. */

@@ -54,6 +54,7 @@ export class JobLoads {
     const isFinished = result.kind === "finished";
     const discarded = new Map(result.discarded);
     for (const loads of all) {
+      if (result.hasFailedAtEnd && loads.kind === "files") loads.reopensFiles = true;
       await loads.end(isFinished);
       if (loads.discardedCount > 0) discarded.set(loads.source.spec.id, loads.discardedCount);
     }

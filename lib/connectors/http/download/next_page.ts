@@ -8,10 +8,12 @@ import { findItems } from "../poll/page_content.ts";
 import { outlineOf } from "../poll/page_outline.ts";
 import {
   aboutPages,
+  type Counts,
   findError,
   findNextUrl,
   findSignOfMore,
-  hasList,
+  hasReadTotal,
+  isRecord,
   type Leaf,
   leavesOf,
   leavesOfHeaders,
@@ -33,8 +35,11 @@ export async function findNextLink(
   const error = findError(json, items ?? "");
   if (error !== undefined) throw refuse(`${host} responded with an error: ${error}`);
   const all = leavesOf(json);
-  const own = hasList(all) ? aboutPages(all, items ?? "") : [];
+  const own = isRecord(all, items !== undefined) ? [] : aboutPages(all, items ?? "");
   const link = linkOf(headers) ?? (items === undefined ? undefined : findNextUrl(own));
+  // Some APIs name a next page after their last item too.
+  const isEmpty = link !== undefined && items !== undefined && findItems(json, items)?.length === 0;
+  if (isEmpty && hasReadTotal(own, await countItems(pages, items))) return undefined;
   if (link !== undefined) return link;
   const sign = await findSign([...own, ...leavesOfHeaders(headers)], pages, items);
   if (sign === undefined) return undefined;
@@ -42,7 +47,7 @@ export async function findNextLink(
   if (findNextUrl(own) === undefined) {
     throw refuse(`${problem}; the source poll reads pages by a cursor or number`);
   }
-  const list = all.find((it) => it.json.startsWith("["))?.path;
+  const list = own.find((it) => it.json.startsWith("["))?.path;
   throw new PermanentError({
     text: `${problem}; to read all pages, set items to the list of records, such as ${list}`,
     options: [["items", list]],
@@ -56,13 +61,17 @@ async function findSign(
   items: string | undefined,
 ): Promise<string | undefined> {
   if (findSignOfMore(leaves, { rows: 1, pages: 1 }) === undefined) return undefined;
+  return findSignOfMore(leaves, await countItems(pages, items));
+}
+
+async function countItems(pages: readonly Page[], items: string | undefined): Promise<Counts> {
   let rows = 0;
   for (const { content } of pages) {
     const json = await readJson(content, "[{") ?? "";
     const path = items ?? leavesOf(json).find((it) => it.json.startsWith("["))?.path ?? "";
     rows += findItems(json, path)?.length ?? NaN;
   }
-  return findSignOfMore(leaves, Number.isNaN(rows) ? undefined : { rows, pages: pages.length });
+  return Number.isNaN(rows) ? undefined : { rows, pages: pages.length };
 }
 
 /** Returns undefined unless the content is one JSON value that starts with one of `starts`, and is as small as a page. */

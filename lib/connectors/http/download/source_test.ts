@@ -184,6 +184,8 @@ Deno.test("a download reads all pages that JSON links to, and refuses a part of 
   await using server = await serve({
     "/linked": json({ count: 2, next: "/last?page=2", data }),
     "/last": json({ count: 2, next: null, data: [{ id: 2 }] }),
+    "/endless": json({ total: 1, next: "/empty?page=2", data }),
+    "/empty": json({ total: 1, next: "/silent?page=3", data: [] }),
     "/circle": json({ next: "/circle?page=2", data }),
     "/more": json({ has_more: true, data }),
     "/total": json({ total: 5, data }),
@@ -194,6 +196,7 @@ Deno.test("a download reads all pages that JSON links to, and refuses a part of 
     download(`http://${server.host}/${path}`, { items: "data", ...options });
   assert.deepEqual((await get("linked")).rows, ['{"id":1}', '{"id":2}']);
   assert.match((await get("linked", { items: undefined })).error, /set items .* such as data/);
+  assert.deepEqual((await get("endless")).rows, ['{"id":1}']);
   assert.match((await get("circle")).error, /have not ended after 2/);
   assert.match((await get("header", { items: undefined })).error, /x-total-count is 3 after 1/);
   for (const path of ["more", "total", "error"]) {

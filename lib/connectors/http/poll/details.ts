@@ -6,7 +6,7 @@ const KNOWN_ITEMS = groupDigits(HTTP_STEP_LIMITS.pollKnownItems);
 /** The page of the step. A test runs its manifests. */
 export const POLL_DETAILS: string =
   `Each item of the list is a record; an object in place of the list is one record. \`items\` goes through lists:
-\`edges.node\` is the node of every edge, and \`orders.lines\` every line of every order. In CSV and JSON lines, each row is
+\`edges.node\` is the node of every edge, and \`orders.lines\` every line of every order. A number is an index, as \`"1"\` for \`[{…}, […]]\`. In CSV and JSON lines, each row is
 an item, and one that cannot be read is a dead letter. With \`once\`, the source ends after one poll.
 
 ## Pages
@@ -29,7 +29,7 @@ returns new items.
 
 | The API has                         | Option                | The next poll, also after a restart                 |
 | ----------------------------------- | --------------------- | --------------------------------------------------- |
-| one page, or the oldest items first | \`order: oldest_first\` | reads the last page again, and continues from there |
+| one page, or the oldest items first | \`order: oldest_first\` | continues after the last items, also if deletions have moved them |
 | the newest items first              | \`order: newest_first\` | starts at the first page, and ends at known items   |
 | a filter by time or id              | \`since\`               | reads all pages for the new \`\${since}\`              |
 | \`@odata.deltaLink\` on its last page | none                  | follows that link, which has the changes            |

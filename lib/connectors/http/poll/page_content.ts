@@ -35,8 +35,8 @@ import {
   excerptOf,
   findError,
   findSignOfMore,
-  hasList,
   isEmptyPage,
+  isRecord,
   type Leaf,
   leavesOf,
 } from "./page_signs.ts";
@@ -244,13 +244,13 @@ function* readJson(whole: string, { items: path, maxItems }: Options, host: stri
   }
   const inner = found?.rest ? yield* itemsWithin(rows, found.rest, maxItems) : undefined;
   // The fields of a record say nothing about pages, unless it is a page that was taken for one.
-  const isRecord = isObject && !hasList(leaves);
+  const hasNoPages = isObject && isRecord(leaves, path !== PAYLOAD);
   return {
     ...{
       rows,
       json,
       items: yield* mapYielding(rows, (text) => ({ text })),
-      leaves: isRecord ? [] : leaves,
+      leaves: hasNoPages ? [] : leaves,
     },
     ...inner,
     doubt: reported ? { text: reported, isError: true } : inner?.doubt,
@@ -276,6 +276,11 @@ export function describeFields(json: string, leaves = leavesOf(json)): string {
 
 /** Follows `path` up to its end or to the first list. A name can contain a dot. */
 function* descend(value: string, rest: string): Work<{ value: string; rest: string } | undefined> {
+  const inner = /^\d+$/.test(rest) && value.startsWith("[")
+    ? (yield* textsOf(value, Infinity))[Number(rest)]
+    : undefined;
+  // A response such as `[{"page":1},[…]]` has its list at an index.
+  if (inner?.startsWith("[") || inner === "null") return { value: inner, rest: "" };
   if (rest === "" || value.startsWith("[")) return { value, rest };
   const row = yield* cutRowYielding(value);
   if (row === undefined) return undefined;

@@ -1,4 +1,5 @@
 /** What the fields that APIs commonly use say about a response: that it is an error, or that there is more. */
+import { tryParseJson } from "../../../base/mod.ts";
 import { membersOf } from "../../../model/record/mod.ts";
 
 /** A value that is not an object, or an empty one. `name` is the end of `path`, in lower case without `_` and `-`. */
@@ -7,20 +8,22 @@ export type Leaf = { readonly path: string; readonly name: string; readonly json
 const DEPTH = 6;
 const SHOWN_CHARS = 500;
 const NOTHING = /^(null|false|0|""|"0"|\[\s*\]|\{\s*\})$/;
-const ERROR = /^(errors?|error(code|messages?|msg|description)|errcode|fault|exception)$/;
+/** Some services say in the field for an error that they have none. */
+const NO_ERROR = /^("(false|none|null|no|ok|success)"|\{\s*"code"\s*:\s*"?0"?\s*[,}].*)$/is;
+const ERROR = /^(error|\w*errors|error(code|messages?|msg|description)|errcode|fault|exception)$/;
 const FAILURE = /^(?:"(?:error|fail|failed|failure)"|"?[45]\d\d"?)$/i;
 const HAS_MORE =
-  /^(hasmore\w*|more|hasnext(page)?|more(results|records|items)\w*|(is)?truncated|incompleteresults)$/;
+  /^(hasmore\w*|more|hasnext(page)?|more(results|records|items)\w*|(is)?truncated|incompleteresults|exceededtransferlimit)$/;
 const IS_LAST = /^(islast(page)?|last|lastpage|done|endofstream)$/;
 const NEXT =
-  /^(next(page)?(url|uri|link|token|cursor|offset|marker|key|start)?|nextrecordsurl|continuation(token)?)$/;
+  /^(next(page)?(url|uri|link|token|cursor|offset|marker|key|start)?|nextrecordsurl|continuation(token)?|\w*continue)$/;
 /** On later pages, these can be the cursor of the page itself. */
 const CURSOR = /^((end)?cursor|after|scrollid|bookmark|marker|pagetoken|nextid|resumptiontoken)$/;
 /** A token in base64 can start with a slash too, but has no query. */
 const URL_START = /^"(https?:\\?\/|\\?\/[^?]*\?|\\?\/services\\?\/data)/i;
 const TOTAL =
-  /^(total(count|results|size|items|entries|elements|records|rows|hits)?|count|numfound)$/;
-const TOTAL_PAGES = /^(totalpages|pagecount|pages|lastpage)$/;
+  /^(total(count|results|size|items|entries|elements|records|rows|hits)?|count|numfound|nbhits|numbermatched)$/;
+const TOTAL_PAGES = /^(totalpages|pagecount|pages|nbpages|lastpage)$/;
 const ENVELOPE =
   /^(kind|etag|object|ok|success|\w*(token|cursor|context|link)|next\w*|page|perpage|pagesize|limit|offset|startat|maxresults|requestid)$/;
 
@@ -53,7 +56,8 @@ export function findError(json: string, items: string): string | undefined {
   const fields = (membersOf(json) ?? []).filter(({ key }) => key !== items.split(".")[0]);
   const isError = fields.some(({ key, text, valueAt }) => {
     const [name, value] = [nameOf(key), text.slice(valueAt)];
-    if (ERROR.test(name)) return !NOTHING.test(value);
+    if (ERROR.test(name)) return !NOTHING.test(value) && !NO_ERROR.test(value);
+    if (name === "message") return value === '"NOTOK"';
     if (name === "ok" || name === "success") return value === "false";
     return /^(status|code|statuscode)$/.test(name) && FAILURE.test(value);
   });
@@ -77,16 +81,33 @@ export type Counts = { readonly rows: number; readonly pages: number } | undefin
 
 /** Without the numbers of objects that are neither around the list at `items` nor about pages. */
 export function aboutPages(leaves: readonly Leaf[], items: string): Leaf[] {
-  return leaves.filter(({ path, json }) => {
+  return leaves.map(toNextLink).filter(({ path, json }) => {
     const parent = path.slice(0, path.lastIndexOf(".") + 1);
     return !/^"?\d/.test(json) || items.startsWith(parent) ||
       /meta|pag|info|link|odata/i.test(parent);
   });
 }
 
-/** The fields of an object without a list say nothing about pages: it is a record. */
-export function hasList(leaves: readonly Leaf[]): boolean {
-  return leaves.some(({ json }) => json.startsWith("["));
+/** Turns a list of links, as OGC and FHIR have, into its link to the next page. */
+function toNextLink(leaf: Leaf): Leaf {
+  const links = /^links?$/.test(leaf.name) ? tryParseJson(leaf.json) : undefined;
+  const next = Array.isArray(links) && links.find((it) => (it?.rel ?? it?.relation) === "next");
+  return next
+    ? { ...leaf, name: "next", json: JSON.stringify(next.href ?? next.url ?? null) }
+    : leaf;
+}
+
+/** Whether the response states how many items all pages have, and they are all read. */
+export function hasReadTotal(leaves: readonly Leaf[], read: Counts): boolean {
+  const totals = leaves.filter(({ name }) => TOTAL.test(name) && name !== "count");
+  return read !== undefined &&
+    totals.some(({ json }) => Number(json.replaceAll('"', "")) <= read.rows);
+}
+
+/** The fields of a record, such as the `total` of an order, say nothing about pages. `hasItems`: an option names a list in it. */
+export function isRecord(leaves: readonly Leaf[], hasItems: boolean): boolean {
+  if (!hasItems && leaves.some(({ path }) => path === "id")) return true;
+  return !leaves.some(({ json }) => json.startsWith("["));
 }
 
 /** Returns the URL or absolute path in a field that names the next page. */

@@ -10,6 +10,7 @@ import {
   type Counts,
   findNextUrl,
   findSignOfMore,
+  hasReadTotal,
   type Leaf,
   leavesOfHeaders,
 } from "./page_signs.ts";
@@ -62,7 +63,11 @@ export function findNextPage(
   const saysMore = isPromised ||
     findSignOfMore(leaves.filter(({ json }) => json === "true" || json === "false"), undefined) !==
       undefined;
-  if (isLast || (isCounted && rest <= 0 && !saysMore)) {
+  // Some APIs name a next page after their last item too.
+  const isComplete = content.rows.length === 0
+    ? rest <= 0 || hasReadTotal(leaves, read)
+    : isCounted && rest <= 0;
+  if (isLast || (isComplete && !saysMore)) {
     // Without more items, only a cursor is sure to lead to those that come later.
     return { kind: "end", ...options.cursor && next && { later: next } };
   }

@@ -61,7 +61,10 @@ Deno.test("items goes through lists", async () => {
   assert.deepEqual((await runWith([{ orders }], { items: "orders.lines" })).ids, [1, 2, 3]);
   assert.deepEqual((await runWith([orders], { items: "lines" })).ids, [1, 2, 3]);
   const misspelt = await runWith([{ orders }], { items: "orders.line" });
-  assert.match(misspelt.warnings, /no item from \S+ has orders.line; it has the fields lines/);
+  assert.match(misspelt.failure, /no item from \S+ has orders.line; it has the fields lines/);
+  const indexed = [[{ page: 1 }, rows(1, 2)], [{ page: 2 }, null]];
+  const page = { parameter: "p", start: 0 };
+  assert.deepEqual((await runWith(indexed, { items: "1", page })).ids, [1, 2]);
   const cut = await runWith([[{ lines: { data: rows(1, 1), has_more: true } }]], {
     items: "lines.data",
   });
@@ -109,6 +112,7 @@ Deno.test("a sign of more items stops a poll before its first record, unless the
     ...[{ "@odata.nextLink": "Orders?skip=2" }, { has_more: true }, { total: 5 }, {
       isLast: false,
     }],
+    ...[{ continue: { cmcontinue: "a" } }, { exceededTransferLimit: true }, { nbHits: 5 }],
     ...[{ meta: { total_pages: 2 } }, { pageInfo: { hasNextPage: true } }, { nextPageToken: "a" }, {
       cursor: "a",
     }],
@@ -129,13 +133,14 @@ Deno.test("a sign of more items stops a poll before its first record, unless the
   );
   const complete = { data, total: 2, next: null, has_more: false, sums: { total: 70 } };
   assert.equal((await runWith([complete], { items: "data" })).failure, "");
-  assert.equal((await runWith([{ id: 1, total: 70 }])).failure, "");
+  assert.equal((await runWith([{ id: 1, total: 70, lines: [] }])).failure, "");
 });
 
 Deno.test("a URL beside the items leads to the next page without an option", async () => {
   const envelopes = [
     (next: unknown) => ({ count: 3, next }),
     (next: unknown) => ({ "@odata.nextLink": next }),
+    (href: unknown) => ({ links: [{ rel: "self" }, ...href ? [{ rel: "next", href }] : []] }),
     (href: unknown) => ({ _links: { next: { href } } }),
   ];
   for (const envelopeOf of envelopes) {
@@ -146,6 +151,12 @@ Deno.test("a URL beside the items leads to the next page without an option", asy
     );
     assert.deepEqual(await new Job({ url: api.url, items: "data" }).ids(), [1, 2, 3]);
   }
+});
+
+Deno.test("an empty page ends a poll that has read the total, also if it names a next one", async () => {
+  const pages = [rows(1, 2), []].map((data, i) => ({ data, total: 2, next: i + 1 }));
+  const { ids, failure } = await runWith(pages, CURSOR);
+  assert.deepEqual([ids, failure], [[1, 2], ""]);
 });
 
 Deno.test("an error is never the end, but null, 0 and a page without its list are", async () => {

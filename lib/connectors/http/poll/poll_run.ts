@@ -53,6 +53,10 @@ export class PollRun {
       this.#states.findObstacle(place) === undefined;
   }
 
+  get hasDelivered(): boolean {
+    return this.#point !== undefined;
+  }
+
   /** Forgets what was read. Only `resume: false`, which asks for that, needs no reason. */
   reset(reason: string | undefined): void {
     this.state = this.#start;

@@ -12,6 +12,7 @@ import {
   readContent,
 } from "./page_content.ts";
 import { PageError, type PageResponse, TRUST } from "./page_fetch.ts";
+import { findMovedItems, isCountedPlace, type ReadPage } from "./moved_items.ts";
 import { PageReader } from "./page_reader.ts";
 import { textOf } from "../form_body.ts";
 import { FIRST, type PageCursor, type PageRequest, requestFor } from "./page_request.ts";
@@ -37,7 +38,6 @@ const WARNINGS = {
   scroll: { code: "input_missed", isEvent: true },
   moved: { code: "input_missed", isEvent: true },
   repeats: { code: "input_read_again", isEvent: true },
-  path: { code: "field_missing" },
 } as const;
 
 type Page = Content & {
@@ -58,6 +58,8 @@ export class Poller {
   readonly #rule: ScanRule;
   /** Whether any page had the path in `items`. */
   #hasPath = false;
+  /** Why `items` looks wrong, unless a later page has it. */
+  #missingPath: string | undefined;
   /** The rows of a numbered page that is known to be full. */
   #fullRowCount: number | undefined;
 
@@ -106,6 +108,7 @@ export class Poller {
     }
     const problem = (scan ? undefined : await this.#checkFirstPage()) ?? await this.#readPages();
     if (problem !== undefined) return problem;
+    if (this.#missingPath !== undefined && !this.#hasPath) return this.#missingPath;
     if (run.state.scan) run.state = { ...START, scan: endScan(run.state.scan, this.#rule) };
     run.mark();
     return undefined;
@@ -133,7 +136,7 @@ export class Poller {
       }
       if (open !== undefined && rows.length > 0) await this.#complete(open.page, open.state);
       const wasSeen = await inSlices(this.context, findSeen(seen, digests));
-      if (count === 1) this.#checkResumedPage(page, wasSeen);
+      if (count === 1 && await this.#stepBack(wasSeen)) return await this.#readPages();
       if (isRepeat && this.#reader.tryCount > 1) {
         this.#warn(
           "scroll",
@@ -228,12 +231,9 @@ export class Poller {
     const { items, digests, traces, lacksPath } = page;
     const { scan } = run.state;
     this.#hasPath ||= page.rows.length > 0 && !lacksPath;
-    if (lacksPath || this.#hasPath) {
-      const message = this.#hasPath
-        ? undefined
-        : `no item from ${this.#host} has ${this.options.items}; ` +
-          describeFields(page.rows[0] ?? "");
-      this.#warn("path", message, true);
+    if (lacksPath && !run.hasDelivered && !this.options.trustResponse) {
+      this.#missingPath ??= `no item from ${this.#host} has ${this.options.items}; ` +
+        `${describeFields(page.rows[0] ?? "")}; check items, or ${TRUST}`;
     }
     const scanned = scan &&
       await inSlices(this.context, scanPage(scan, shortDigestOf(page.digest), traces, this.#rule));
@@ -297,20 +297,29 @@ export class Poller {
     return undefined;
   }
 
-  #checkResumedPage({ digests }: Page, wasSeen: readonly boolean[]): void {
-    const { options: { page, offset }, run: { state: { place, seen, scan } } } = this;
+  /** Checks the page at which a poll resumes. Returns true if the state now has an earlier one. */
+  async #stepBack(wasSeen: readonly boolean[]): Promise<boolean> {
+    const { options, context, run } = this;
+    const { place, seen, scan, read } = run.state;
     if (seen.count > seen.digests.length && wasSeen.slice(0, seen.count).includes(false)) {
       this.#warn("repeats", repeatWarning("a page that has changed", ""));
     }
-    if (scan || place.kind === "first" || seen.count === 0) return;
+    if (scan || seen.count === 0 || wasSeen.includes(true) || !isCountedPlace(place, options)) {
+      return false;
+    }
     // With fewer items before it, new ones can have moved to an earlier page.
-    if ((page ?? offset) && !wasSeen.includes(true)) {
+    const readPage: ReadPage = (at, before) =>
+      this.#reader.read(at, this.#requestFor(at), (it) => this.#parse(it, at, before));
+    const found = await findMovedItems(seen, read?.pages ?? options.maxPages, readPage, context);
+    if (found !== undefined) run.state = { ...run.state, ...found };
+    else {
       this.#warn(
         "moved",
-        `the last page of ${this.#host} has ${digests.length === 0 ? "no" : "other"} items now; ` +
-          "if items were deleted, new ones can be missed: use since, or set resume to false",
+        `the last items of ${this.#host} have changed or are gone; if items were deleted, new ones ` +
+          "can be missed: use since, or set resume to false",
       );
     }
+    return found !== undefined;
   }
 
   #requestFor(place: PageCursor): PageRequest {
@@ -369,8 +378,8 @@ export class Poller {
     throw new PageError(`the items from ${this.#host} have no ${field}; ${fields}`, "none");
   }
 
-  #warn(key: keyof typeof WARNINGS, text: string | undefined, replaces = text !== undefined): void {
-    if (replaces) this.context.status.report({ kind: "warning", ...WARNINGS[key], key, text });
+  #warn(key: keyof typeof WARNINGS, text: string): void {
+    this.context.status.report({ kind: "warning", ...WARNINGS[key], key, text });
   }
 }
 

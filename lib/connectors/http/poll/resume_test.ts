@@ -148,13 +148,22 @@ Deno.test("an interrupted poll whose cursor has expired starts again", async () 
   assert.deepEqual((await job.run()).ids, [1]);
 });
 
-Deno.test("deleted items that move new ones to an earlier page get a warning", async () => {
+Deno.test("new items that deletions have moved to an earlier page arrive once", async () => {
   let all = rows(1, 7);
-  await using api = serve((query) => pageOf(all, query));
-  const job = new Job({ url: api.url, order: "oldest_first", ...PAGE });
-  await job.ids();
-  all = rows(3, 9);
-  assert.match((await job.run()).warnings, /if items were deleted, new ones can be missed/);
+  await using api = serve((query, { url }) => {
+    const page = Number(query.get("p"));
+    const next = 3 * (page + 1) < all.length ? `${url.split("?")[0]}?p=${page + 1}` : null;
+    return { data: all.slice(3 * page, 3 * (page + 1)), next };
+  });
+  for (const paging of [PAGE, {}]) {
+    all = rows(1, 7);
+    const job = new Job({ url: api.url, items: "data", order: "oldest_first", ...paging });
+    await job.ids();
+    all = rows(3, 10);
+    assert.deepEqual([await job.ids(), await job.ids()], [[8, 9, 10], []]);
+    all = [...rows(3, 6), ...rows(11, 13)];
+    assert.match((await job.run()).warnings, /if items were deleted, new ones can be missed/);
+  }
 });
 
 Deno.test("a position of version 1 resumes", async () => {

@@ -4,6 +4,9 @@ import { excerptOf, findError, leavesOf } from "../poll/page_signs.ts";
 const MULTI_STATUS = 207;
 /** Part of every name that `findError` and `findBulkRefusal` know. */
 const MAY_BE_ERROR = /err|fault|exception|ok"|success|status|code|fail|reject/i;
+/** Plain text that reports a failure, as Teams sends it. */
+const FAILURE_TEXT = /^(error\b|[^{[<]{0,80}\bfailed with error\b)/i;
+const SUCCESS_TEXT = /^"(|ok|success\w*|succeed\w*|accepted|created|done|received|成功)[.!]?"$/i;
 /** Counts of refused records, as in `FailedPutCount` of Firehose and `rejectedSpans` of OTLP. */
 const REFUSED_COUNT = /^(num)?(failed|rejected)/;
 const POSITIVE = /^"?[1-9]\d*"?$/;
@@ -23,6 +26,7 @@ export function findRefusal(
 ): string | undefined {
   if (status === MULTI_STATUS) return excerptOf(text);
   if (!MAY_BE_ERROR.test(text)) return undefined;
+  if (FAILURE_TEXT.test(text)) return excerptOf(text);
   // The fields before the first list, as in `{"errors":true,"items":[…`.
   const start = `${text.slice(0, text.indexOf("[") + 1)}"…"]}`;
   for (const json of [text, start]) {
@@ -60,8 +64,11 @@ function findBulkRefusal(json: string): string | undefined {
   const leaves = leavesOf(json);
   const isRefusal = leaves.some(({ path, name, json }) => {
     if (!POSITIVE.test(json)) return false;
-    // Splunk has code 0 for a success. Other services repeat the status there.
-    if (path === "code") return !/^"?2\d\d\b/.test(json) && leaves.some((it) => it.path === "text");
+    // Splunk and Lark have code 0 for a success. Other services repeat the status there.
+    if (path === "code") {
+      return !/^"?2\d\d\b/.test(json) &&
+        leaves.some((it) => /^(text|msg)$/.test(it.path) && !SUCCESS_TEXT.test(it.json));
+    }
     const isAboutRequest = !path.includes(".") || /^partial_?success\./i.test(path);
     return isAboutRequest && REFUSED_COUNT.test(name);
   });

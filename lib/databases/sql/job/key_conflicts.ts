@@ -57,7 +57,7 @@ export class KeyConflicts {
   async finish(advice: Advice): Promise<number> {
     const count = await this.#keys.count();
     if (count === 0 || this.isStated || count === await this.#rows.count()) return count;
-    throw rowsDiffer(this.#example, advice);
+    throw rowsDiffer(this.#example, advice, "the last row, which the table has now");
   }
 
   close(): void {
@@ -90,19 +90,17 @@ export function refuseConflicts(
     if (last?.table !== row.table || hashOfRow(last) === hashOfRow(row)) continue;
     const input = inputOf(row.record, isDeclared);
     if (input === undefined || input !== inputOf(last.record, isDeclared)) continue;
-    throw rowsDiffer({ key: row.key, input }, advice);
+    throw rowsDiffer({ key: row.key, input }, advice, "the last (or first) row");
   }
 }
 
-function rowsDiffer(example: Example | undefined, advice: Advice): DecisionError {
+function rowsDiffer(example: Example | undefined, advice: Advice, kept: string): DecisionError {
   const key = example === undefined ? "the same key" : `the key ${shortValue(example.key)}`;
   return new DecisionError(
     `${
       example?.input || "the input"
     } has different rows with ${key}, and the table keeps only one; ` +
-      `add columns to the key, or ${
-        advice.setInSink("keepRow", "last")
-      } to keep the last (or first) row`,
+      `add columns to the key, or ${advice.setInSink("keepRow", "last")} to keep ${kept}`,
   );
 }
 
