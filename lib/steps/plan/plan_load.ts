@@ -69,7 +69,9 @@ function planTable(
       ? "append"
       : rules.mode,
     columns: columns.map(({ value }) => value),
-    ...existing && { existingColumns: existing.columns.map(({ name }) => name) },
+    ...existing && {
+      existingColumns: [...existing.columns.map(({ name }) => name), ...existing.droppedColumns ?? []],
+    },
     ...asksForData && hasData !== undefined ? { hasData } : {},
   };
   const own = {

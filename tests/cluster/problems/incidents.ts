@@ -53,7 +53,7 @@ class FaultySink implements AsyncDisposable {
     async (request) => {
       const { pathname } = new URL(request.url);
       const body = await request.text();
-      if (this.#isRepaired) return new Response();
+      if (this.#isRepaired) return Response.json([]);
       if (pathname === "/api") return new Response(`no ${PAYLOAD}`, { status: 500 });
       if (pathname === "/down") return new Response(body, { status: 503 });
       if (pathname === "/picky" && body.includes("true")) {

@@ -4,6 +4,7 @@ import { withTempDir } from "../../support/nodes.ts";
 import { until } from "../../support/until.ts";
 import { applyPipelines, cli, post, Receiver } from "../webhooks.ts";
 import { applySpecs, stageIncidents } from "./incidents.ts";
+import { openLostTable } from "./lost_table.ts";
 import { AlertReceiver, commandView, expectProblems, metricsView } from "./views.ts";
 
 Deno.test("each incident is named with its pipeline and node, and ends after its repair", () =>
@@ -54,24 +55,20 @@ Deno.test("alerts outlast a failing receiver and their leader, and a lone node r
 });
 
 Deno.test("the loss that a step has counted stays over a restart, until it is dismissed", async () => {
-  await using sink = Deno.serve(
-    { hostname: "127.0.0.1", port: 0, onListen() {} },
-    () => Response.json({ errors: true, ok: false }),
-  );
-  await withCluster({ size: 1 }, async (cluster) => {
+  await using table = await openLostTable();
+  await withCluster({ size: 1, env: table.env }, async (cluster) => {
     const node = cluster.node(1);
     const views = { command: commandView(node) };
-    const url = `http://127.0.0.1:${sink.addr.port}`;
-    await applySpecs(cluster, { hooks: { source: { http: {} }, sink: { http: { url } } } });
-    await post(node, 1);
-    await expectProblems(views, ["hooks: delivery_unconfirmed"]);
+    await applySpecs(cluster, { lossy: table.spec });
+    await table.lose(node);
+    await expectProblems(views, ["lossy: target_lost_rows"]);
     await node.stop();
     await node.start();
-    await expectProblems(views, ["hooks: delivery_unconfirmed"]);
-    assert.equal((await cli(node, "dismiss", "hooks")).stdout, "1 notice dismissed\n");
+    await expectProblems(views, ["lossy: target_lost_rows"]);
+    assert.equal((await cli(node, "dismiss", "lossy")).stdout, "1 notice dismissed\n");
     assert.deepEqual(await views.command(), []);
-    await post(node, 2);
-    await expectProblems(views, ["hooks: delivery_unconfirmed"]);
+    await table.lose(node);
+    await expectProblems(views, ["lossy: target_lost_rows"]);
   });
 });
 

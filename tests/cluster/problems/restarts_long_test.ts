@@ -5,6 +5,7 @@ import { TestRedis } from "../../support/servers/redis.ts";
 import { until } from "../../support/until.ts";
 import { applyPipelines, pipelineWhen, post, Receiver, whenFinished } from "../webhooks.ts";
 import { applySpecs } from "./incidents.ts";
+import { openLostTable } from "./lost_table.ts";
 import { AlertReceiver, commandView, expectProblems } from "./views.ts";
 
 const HOUR_MS = 3_600_000;
@@ -37,12 +38,13 @@ Deno.test("a crash changes no problem", async (t) => {
     source: { http: {} },
     sink: { http: { url: `http://127.0.0.1:${sink.addr.port}/${status}` } },
   });
-  await withCluster({ size: 1, env: alerts.settings("1s") }, async (cluster) => {
+  await using table = await openLostTable();
+  await withCluster({ size: 1, env: { ...alerts.settings("1s"), ...table.env } }, async (cluster) => {
     const node = cluster.node(1);
     await applySpecs(cluster, {
       hooks: answering(503),
       dying: answering(400),
-      lossy: answering(200),
+      lossy: table.spec,
     });
     await post(node, 1);
     const postedAt = Date.now();
@@ -50,13 +52,13 @@ Deno.test("a crash changes no problem", async (t) => {
     await expectProblems({ alerts: alerts.view }, ["hooks: stage_blocked", "dying: dead_letters"]);
     const dead = await findProblem(node, "dead_letters");
     const blocked = await findProblem(node, "stage_blocked");
-    await post(node, 1, { name: "lossy" });
+    await table.lose(node);
     await pipelineWhen(node, "lossy", (it) => it.last_record_at !== null);
     await node.kill();
     await node.start();
 
     await t.step("the loss of the last committed record is listed", async () => {
-      assert.ok((await commandView(node)()).some((it) => it.code === "delivery_unconfirmed"));
+      assert.ok((await commandView(node)()).some((it) => it.code === "target_lost_rows"));
     });
     await t.step("dead letters keep their time and reason", async () => {
       assert.deepEqual(await findProblem(node, "dead_letters"), dead);

@@ -123,7 +123,7 @@ export async function testCursor(t: Deno.TestContext, source: Target): Promise<v
   await t.step("rows that the target has lost are reported", async () => {
     await run("delete from copied where id < 3");
     const { code, err } = await load();
-    assert.equal(code, 0, err);
+    assert.equal(code, 4, err);
     assert.match(err, /table copied has shrunk from 5 to 3 rows/);
   });
 

@@ -25,7 +25,7 @@ Deno.test("with a data directory, the last file by name wins, and repeated keys 
   assert.deepEqual(await run("select month from t"), ["m12"]);
 });
 
-Deno.test("once with a cursor adds a column that copy would refuse", async () => {
+Deno.test("once with a cursor refuses a twin of a column, as copy does", async () => {
   await using folder = await jobFolder();
   const { run } = sqliteTarget(join(folder.path, "shop.db"));
   await run(`create table a (id int primary key, unitPrice int); insert into a values (1, 5);
@@ -36,6 +36,6 @@ Deno.test("once with a cursor adds a column that copy would refuse", async () =>
     sink: { sqlite: { path: shop.db, table: b, create: true } }`,
   );
   const { code, err } = await once(folder.path, ["--data-dir", "state"]);
-  assert.equal(code, 0, err);
-  assert.deepEqual(await run("select id, unitPrice from b"), ["1,5"]);
+  assert.match(err, /has the column "unit_price", but the input has "unitPrice"/);
+  assert.deepEqual([code, await run("select * from b")], [1, []]);
 });

@@ -37,6 +37,10 @@ Deno.test("a single node crashes while records wait", (t) =>
     });
     await posting.post("unique", { id: 1 });
     await posting.when("unique", ({ ledger }) => ledger.delivered === 1);
+    await until("the key is stored", async () => {
+      const files = await Array.fromAsync(Deno.readDir(pathOf("data/keys"))).catch(() => []);
+      return files[0] && (await Deno.stat(pathOf(`data/keys/${files[0].name}`))).size || undefined;
+    });
     await posting.post("posts", { id: 1 });
     for (const name of ["edited", "disabled"]) {
       await posting.when(name, ({ ledger }) => ledger.waiting === 1);
@@ -86,10 +90,9 @@ Deno.test("a single node crashes while records wait", (t) =>
       },
     );
 
-    await t.step("dedupe says that it has lost its keys", async () => {
+    await t.step("dedupe has its keys", async () => {
       await posting.post("unique", { id: 1 });
-      const status = await posting.when("unique", ({ ledger }) => ledger.delivered === 2);
-      assert.match(JSON.stringify(status), /the keys from before a restart/);
+      await posting.when("unique", ({ ledger }) => ledger.delivered === 1 && ledger.filtered === 1);
     });
 
     await t.step("a disabled pipeline writes its open objects", async () => {

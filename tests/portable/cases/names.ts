@@ -42,13 +42,16 @@ function assertApartOrRefused(work: Workspace, { code, stderr }: Result): void {
   assert.deepEqual(written, CITIES.filter(({ id }) => written.some((row) => row.id === id)));
 }
 
-/** Copies the files of a pattern that matches row 1, and nearly matches row 2. */
-async function copyNearMatch(
-  work: Workspace,
-  pattern: string,
-): Promise<{ ids: number[]; stderr: string }> {
-  const { stderr } = await work.run("copy", pattern, "out.jsonl");
-  return { ids: parseIds(work.read("out.jsonl")), stderr: stderr.normalize() };
+/** The pattern matches row 1, and nearly matches row 2 in the file `name`. The job reads both, or names that file and writes nothing. */
+async function copyNearMatch(work: Workspace, pattern: string, name: string): Promise<Result> {
+  const result = await work.attempt("copy", pattern, "out.jsonl");
+  if (result.code === 0) assert.deepEqual(parseIds(work.read("out.jsonl")), [1, 2]);
+  else {
+    assert.ok(result.stderr.normalize().includes(`${name} is not read`));
+    assert.match(result.stderr, /--read exclude=/);
+    assert.deepEqual([result.code, work.has("out.jsonl")], [1, false]);
+  }
+  return result;
 }
 
 export const NAME_CASES: readonly Case[] = [
@@ -118,9 +121,8 @@ export const NAME_CASES: readonly Case[] = [
     async run(work) {
       work.write("in/a.csv", "id\n1\n");
       work.write("in/B.CSV", "id\n2\n");
-      const { ids, stderr } = await copyNearMatch(work, "in/*.csv");
-      const isNamed = !IS_WINDOWS && /warning: .*B\.CSV/.test(stderr);
-      assert.deepEqual(ids, isNamed ? [1] : [1, 2]);
+      const { code } = await copyNearMatch(work, "in/*.csv", "B.CSV");
+      if (IS_WINDOWS) assert.equal(code, 0);
     },
   },
   {
@@ -128,8 +130,7 @@ export const NAME_CASES: readonly Case[] = [
     async run(work) {
       work.write("in/Umsätze-1.csv", "id\n1\n");
       work.write("in/Umsätze-2.csv".normalize("NFD"), "id\n2\n");
-      const { ids, stderr } = await copyNearMatch(work, "in/Umsätze-*.csv");
-      assert.deepEqual(ids, /warning: .*Umsätze-2\.csv/.test(stderr) ? [1] : [1, 2]);
+      await copyNearMatch(work, "in/Umsätze-*.csv", "Umsätze-2.csv");
     },
   },
 ];

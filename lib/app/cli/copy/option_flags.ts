@@ -51,7 +51,9 @@ function findFlag(steps: CopySteps, namedBy: Role, [name, value]: NamedOption): 
     const header = "header" in steps.source.options ? "" : " --read header=true";
     return `--read 'columns=[NAME,…]'${header}`;
   }
-  const [flag, placeholder] = OWN_FLAGS[role].get(name) ?? [];
+  // For files, `--exclude` names sheets.
+  const isFileExclusion = name === "exclude" && hasOption(steps, role, "excludeSheets");
+  const [flag, placeholder] = (isFileExclusion ? undefined : OWN_FLAGS[role].get(name)) ?? [];
   if (flag === undefined) {
     const general = role === "source" ? "--read" : "--write";
     // A list, a map or a pattern needs quotes in a shell. A string in quotes has them already.

@@ -242,6 +242,7 @@ function altered(table: ExistingTable, alteration: Alteration): ExistingTable {
       return {
         ...table,
         columns: columns.filter((it) => kind !== "drop" || it.name !== name),
+        droppedColumns: [...table.droppedColumns ?? [], ...kind === "drop" ? [name] : []],
         rules: rules &&
           { ...rules, requiredColumns: rules.requiredColumns.filter((it) => it !== name) },
       };
