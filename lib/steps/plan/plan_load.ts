@@ -70,7 +70,10 @@ function planTable(
       : rules.mode,
     columns: columns.map(({ value }) => value),
     ...existing && {
-      existingColumns: [...existing.columns.map(({ name }) => name), ...existing.droppedColumns ?? []],
+      existingColumns: [
+        ...existing.columns.map(({ name }) => name),
+        ...existing.droppedColumns ?? [],
+      ],
     },
     ...asksForData && hasData !== undefined ? { hasData } : {},
   };

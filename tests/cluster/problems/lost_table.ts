@@ -6,7 +6,14 @@ import type { ClusterNode } from "../../support/cluster.ts";
 import { jobFolder } from "../../support/jobs.ts";
 import { pipelineWhen, post } from "../webhooks.ts";
 
-export async function openLostTable() {
+export type LostTable = AsyncDisposable & {
+  readonly env: Readonly<Record<string, string>>;
+  readonly spec: object;
+  /** Resolves when the record that has shown the loss is delivered. */
+  lose(node: ClusterNode): Promise<void>;
+};
+
+export async function openLostTable(): Promise<LostTable> {
   const folder = await jobFolder();
   const path = join(folder.path, "lossy.db");
   let count = 0;
@@ -18,7 +25,6 @@ export async function openLostTable() {
     ...folder,
     env: { CONVEYOR_STEPS__PATHS: folder.path },
     spec: { source: { http: {} }, sink: { sqlite: { path, table: "t", create: true } } },
-    /** Resolves when the record that has shown the loss is delivered. */
     async lose(node: ClusterNode): Promise<void> {
       await send(node);
       using database = new DatabaseSync(path, { timeout: 10_000 });

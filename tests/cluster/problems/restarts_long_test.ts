@@ -39,51 +39,57 @@ Deno.test("a crash changes no problem", async (t) => {
     sink: { http: { url: `http://127.0.0.1:${sink.addr.port}/${status}` } },
   });
   await using table = await openLostTable();
-  await withCluster({ size: 1, env: { ...alerts.settings("1s"), ...table.env } }, async (cluster) => {
-    const node = cluster.node(1);
-    await applySpecs(cluster, {
-      hooks: answering(503),
-      dying: answering(400),
-      lossy: table.spec,
-    });
-    await post(node, 1);
-    const postedAt = Date.now();
-    await post(node, 1, { name: "dying" });
-    await expectProblems({ alerts: alerts.view }, ["hooks: stage_blocked", "dying: dead_letters"]);
-    const dead = await findProblem(node, "dead_letters");
-    const blocked = await findProblem(node, "stage_blocked");
-    await table.lose(node);
-    await pipelineWhen(node, "lossy", (it) => it.last_record_at !== null);
-    await node.kill();
-    await node.start();
-
-    await t.step("the loss of the last committed record is listed", async () => {
-      assert.ok((await commandView(node)()).some((it) => it.code === "target_lost_rows"));
-    });
-    await t.step("dead letters keep their time and reason", async () => {
-      assert.deepEqual(await findProblem(node, "dead_letters"), dead);
-    });
-    await t.step("a later outage does not become their reason", async () => {
-      isDown = true;
-      await post(node, 2, { name: "dying" });
-      await pipelineWhen(node, "dying", (it) => it.state === "blocked");
-      assert.deepEqual(await findProblem(node, "dead_letters"), dead);
-      isDown = false;
-      await pipelineWhen(node, "dying", (it) => it.state !== "blocked");
-    });
-    await t.step("an announced problem keeps its start", async () => {
-      assert.equal((await findProblem(node, "stage_blocked")).since, blocked.since);
-    });
-    await t.step("waiting records keep their age", () => expectLagSince(node, postedAt));
-    await t.step("stored entries of a stream keep their time over a restart", async () => {
-      const source = { redis: { url: redis.url, stream: "old" } };
-      await applySpecs(cluster, { stream: { ...answering(503), source } });
-      await pipelineWhen(node, "stream", (it) => it.ledger.waiting === 1);
-      await node.stop();
+  await withCluster(
+    { size: 1, env: { ...alerts.settings("1s"), ...table.env } },
+    async (cluster) => {
+      const node = cluster.node(1);
+      await applySpecs(cluster, {
+        hooks: answering(503),
+        dying: answering(400),
+        lossy: table.spec,
+      });
+      await post(node, 1);
+      const postedAt = Date.now();
+      await post(node, 1, { name: "dying" });
+      await expectProblems({ alerts: alerts.view }, [
+        "hooks: stage_blocked",
+        "dying: dead_letters",
+      ]);
+      const dead = await findProblem(node, "dead_letters");
+      const blocked = await findProblem(node, "stage_blocked");
+      await table.lose(node);
+      await pipelineWhen(node, "lossy", (it) => it.last_record_at !== null);
+      await node.kill();
       await node.start();
-      await pipelineWhen(node, "stream", (it) => it.lag_ms >= HOUR_MS);
-    });
-  });
+
+      await t.step("the loss of the last committed record is listed", async () => {
+        assert.ok((await commandView(node)()).some((it) => it.code === "target_lost_rows"));
+      });
+      await t.step("dead letters keep their time and reason", async () => {
+        assert.deepEqual(await findProblem(node, "dead_letters"), dead);
+      });
+      await t.step("a later outage does not become their reason", async () => {
+        isDown = true;
+        await post(node, 2, { name: "dying" });
+        await pipelineWhen(node, "dying", (it) => it.state === "blocked");
+        assert.deepEqual(await findProblem(node, "dead_letters"), dead);
+        isDown = false;
+        await pipelineWhen(node, "dying", (it) => it.state !== "blocked");
+      });
+      await t.step("an announced problem keeps its start", async () => {
+        assert.equal((await findProblem(node, "stage_blocked")).since, blocked.since);
+      });
+      await t.step("waiting records keep their age", () => expectLagSince(node, postedAt));
+      await t.step("stored entries of a stream keep their time over a restart", async () => {
+        const source = { redis: { url: redis.url, stream: "old" } };
+        await applySpecs(cluster, { stream: { ...answering(503), source } });
+        await pipelineWhen(node, "stream", (it) => it.ledger.waiting === 1);
+        await node.stop();
+        await node.start();
+        await pipelineWhen(node, "stream", (it) => it.lag_ms >= HOUR_MS);
+      });
+    },
+  );
 });
 
 Deno.test("a node reports that its cluster has not formed, and a takeover keeps the lag", async () => {
