@@ -30,7 +30,7 @@ const FAILURES: Readonly<Record<string, readonly number[]>> = {
 const CHANGED_LINES: readonly (readonly [RegExp, string])[] = [
   // Tables have new columns at their end.
   [/^NODE .* MATCH INDEX.*|^\d .* leader +yes .*\d$/, "$&…"],
-  [/^load: 1 accepted.*/, "state/rejects.jsonl has 1 dead letter of earlier runs; …\n$&"],
+  [/^warning: dead letters of earlier runs wait.*/, "state/rejects.jsonl has 1 dead letter of…"],
   [/^sales: unchanged$/, "sales: no new rows"],
   // The one change of data: `round(x, 2)` gives two digits after the point, which is the same number.
   [/(?<="gross":|gross: expected |gross: expected \d+, got )\d+(?=[},]|$)/g, "$&.00"],

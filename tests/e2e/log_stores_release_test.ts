@@ -53,11 +53,12 @@ Deno.test("OpenSearch has each good document once", async (t) => {
     assert.deepEqual(await stored(), GOOD);
   });
 
-  await t.step("without rules, a warning counts the records", async () => {
+  await t.step("without rules, the records are dead letters", async () => {
     await create({});
     await writeJob(folder.path, { ...options, response: undefined });
-    const { err } = await once(folder.path);
-    assert.match(err, /1000 records were counted as delivered, although .*"errors":true/);
+    const { code, err } = await once(folder.path);
+    assert.match(err, /outcome unknown, .*"errors":true/);
+    assert.equal(code, 3);
   });
 
   for (const block of ["write", "read_only_allow_delete"]) {

@@ -73,7 +73,7 @@ function doubtfulWorkbook(id: number): Uint8Array {
 }
 
 testCases("jobs of 0.5.0 continue", RELEASE_0_5_0, {
-  async "a workbook with a doubtful header is read as before, also in later runs"(old, now) {
+  async "a workbook with a doubtful header is refused until an option decides"(old, now) {
     const add = (id: number) => Deno.writeFile(now.path("in/a.xlsx"), doubtfulWorkbook(id));
     await writeManifest(
       now.path("."),
@@ -82,13 +82,9 @@ testCases("jobs of 0.5.0 continue", RELEASE_0_5_0, {
     );
     await add(1);
     await old.expect(0, ONCE);
-    await now.expect(0, ONCE);
     await add(2);
-    assert.match(await now.expect(0, ONCE), /row 2 is read as the header/);
-    assert.deepEqual(await now.lake("select name, desk from staff"), ["n1,c", "n2,c"]);
-    assert.deepEqual(await now.lake('select name, "40" from sizes'), ["n1,7", "n2,7"]);
-    assert.match(await now.expect(1, `${ONCE} --from-start`), /header: true/);
-    assert.match(await now.expect(1, ONCE), /header: true/);
+    assert.match(await now.expect(1, ONCE), /skipRows: 1/);
+    assert.deepEqual(await now.lake("select name, desk from staff"), ["n1,c"]);
   },
 
   async "so is a CSV file"(old, now) {
@@ -102,7 +98,13 @@ testCases("jobs of 0.5.0 continue", RELEASE_0_5_0, {
     await add(1);
     await old.expect(0, ONCE);
     await add(2);
-    assert.match(await now.expect(0, ONCE), /warning: .*header: true/);
+    assert.match(await now.expect(1, ONCE), /header: true/);
+    const manifest = await Deno.readTextFile(now.path("job.yaml"));
+    await Deno.writeTextFile(
+      now.path("job.yaml"),
+      manifest.replace("detectTypes", "header: true, $&"),
+    );
+    await now.expect(0, ONCE);
     assert.deepEqual(await now.lake('select name, "40" from t'), ["n1,7", "n2,7"]);
   },
 });
@@ -119,7 +121,7 @@ testCases("copies of 0.6.0 continue", RELEASE_0_6_0, {
     await Deno.rename(now.path("backup.db"), now.path("lake.db"));
     assert.deepEqual(await now.lake(IDS), ["1", "2"]);
     await now.addFile("5.csv", "5,a\n");
-    assert.match(await now.expect(0, COPY), /lacks the last run/);
+    assert.match(await now.expect(4, COPY), /lacks the last run/);
     await now.expect(0, COPY);
     assert.deepEqual(await now.lake(IDS), ["1", "2", "3", "4", "5"]);
   },
@@ -138,7 +140,7 @@ testCases("copies of 0.6.0 continue", RELEASE_0_6_0, {
     }
     assert.deepEqual(await now.lake(IDS), ["2", "4"]);
     s3.put("in/3-restored.csv", "id\n3\n");
-    await now.expect(0, copy);
+    await now.expect(DEAD_LETTERS, copy);
     assert.deepEqual(await now.lake(IDS), ["2", "3", "4"]);
     const rejects = await Deno.readTextFile(now.path("state/rejects.jsonl"));
     const ids = rejects.trim().split("\n").map((it) => /(\d)-cold.csv is archived/.exec(it)?.[1]);

@@ -34,7 +34,7 @@ export async function checkLists(program: Program): Promise<void> {
   // A copy that has lost its cursor would bring the first item back.
   await lake("delete from days where id = 2; delete from items where id = 1");
   for (const command of [FILES_TO_FILE, TABLE_TO_FILE, DATABASE, `${REFUSED} --replay`, REFUSED]) {
-    await expect(command === DATABASE || command.endsWith("--replay") ? 4 : 0, command);
+    await expect(command === DATABASE ? 4 : 0, command);
   }
   const days = ["1,2026-03-25", "2,2026-03-26", "3,2026-04-03"];
   assert.deepEqual(await linesOf("days.csv"), ["id,day", ...days]);

@@ -97,12 +97,13 @@ export async function convertEarlierRuns(
   const fixed = sink?.config.get("table")?.replace("${record.metadata.table}", (it) => table || it);
   // `once` has not noted its target.
   const assumed = fixed === undefined || fixed.includes("${") || loads.length === 0 ? [] : [fixed];
+  const hasSkipped = kept.options.source.stage.config.get("since") === "latest";
   const known = earlier.state?.targets.map(({ name, isFilled, size, isRunning }) => ({
     ...newTarget(name),
     isFilled,
     size: needsStore || isRestored ? undefined : size,
     isRunning: hasCounts ? undefined : isRunning,
-  })) ?? assumed.map((name) => ({ ...newTarget(name), isFilled: true }));
+  })) ?? assumed.map((name) => ({ ...newTarget(name), isFilled: !hasSkipped }));
   return [
     ...known,
     ...types === undefined ? [] : [typesLoadOf(types)],

@@ -90,7 +90,7 @@ Deno.test("a replay delivers the current row of each key, or a corrected one", a
     create trigger bad before insert on t when new.note = 'bad' begin select raise(abort, 'no'); end`);
   await shop.load(3);
   await shop.run("update t set note = 'tuesday', v = 6 where id = 2; delete from t where id = 3");
-  await shop.load();
+  await shop.load(3);
   const letters = await read(shop.folder, "state/rejects.jsonl");
   await Deno.writeTextFile(
     join(shop.folder, "state/rejects.jsonl"),
@@ -110,12 +110,13 @@ Deno.test("a replay delivers the current row of each key, or a corrected one", a
   assert.deepEqual(await shop.lake("select id from t order by id"), ["1", "2", "4", "5"]);
 });
 
-Deno.test("a second time in a cursor gets a warning, and a dropped column a note", async () => {
+Deno.test("a second time in a cursor is refused, and a dropped column gets a note", async () => {
   await using shop = await openShop(
     `create table t (id int primary key, created timestamptz, updated timestamptz, old int); insert into t values (1, now(), now())`,
-    ..."--table t --cursor created,updated".split(" "),
+    ..."--table t --cursor created".split(" "),
   );
-  assert.match((await shop.load()).err, /greatest\(created, updated\)/);
+  assert.match((await shop.load(1, "--cursor", "updated")).err, /greatest\(created, updated\)/);
+  await shop.load();
   await shop.run("alter table t drop column old");
   assert.match((await shop.load()).err, /table t no longer has the column "old"/);
 });
@@ -182,7 +183,7 @@ Deno.test("a table that others refer to is updated, and one that was refilled is
   assert.deepEqual(await target.run("select id, v from child order by id"), ["0,2", "1,2", "2,2"]);
 });
 
-Deno.test("a late row among many with the last time reaches a database, and a file gets a warning", async () => {
+Deno.test("a late row among many with the last time reaches a database, and fails a copy to a file", async () => {
   const insert = (first: number, last: number) =>
     `insert into t select n, '2026-03-01 10:00' from generate_series(${first}, ${last}) n`;
   for (const to of ["lake.db", "out.csv"]) {
@@ -195,16 +196,16 @@ Deno.test("a late row among many with the last time reaches a database, and a fi
     assert.match(unchanged.out, /copy: 0 accepted/);
     assert.doesNotMatch(unchanged.err, /warning/);
     await shop.run(insert(1, 2));
-    const { err } = await shop.loadTo(to, 0);
-    if (to === "out.csv") assert.match(err, /got the cursor 2026-03-01 10:00:00 .* not copied: 2;/);
+    const { err } = await shop.loadTo(to, to === "out.csv" ? 1 : 0);
+    if (to === "out.csv") assert.match(err, /2 rows .* got the cursor 2026-03-01 10:00:00/);
     else assert.deepEqual(await shop.lake("select count(*) from t"), ["300"]);
   }
 });
 
-Deno.test("a query with a limit gets a warning, unless a subquery has it", async () => {
+Deno.test("a query with a limit is refused, unless a subquery has it", async () => {
   await using shop = await openShop(table("t"), ..."--cursor v --key id --into t".split(" "));
-  const load = async (query: string) => (await shop.load(0, "--query", query)).err;
-  assert.match(await load("select * from t order by v limit 1000"), /the query has a limit/);
+  const load = async (query: string, code = 0) => (await shop.load(code, "--query", query)).err;
+  assert.match(await load("select * from t order by v limit 1000", 1), /the query has a limit/);
   assert.doesNotMatch(await load("select id, v, (select 'a' limit 1) as note from t"), /limit/);
 });
 
@@ -215,13 +216,13 @@ Deno.test("a restored directory reports the dead letters that it lacks", async (
   const backup = await read(shop.folder, "state/copy.json");
   await shop.run("insert into t values (2, 2, 'bad'), (3, 3, 'bad')");
   await shop.load(3);
-  assert.doesNotMatch((await shop.load()).err, /lacks dead letters/);
+  assert.doesNotMatch((await shop.load(3)).err, /lacks dead letters/);
   await Deno.writeTextFile(join(shop.folder, "state/copy.json"), backup);
   await Deno.remove(join(shop.folder, "state/rejects.jsonl"));
-  assert.match((await shop.load()).err, /lacks dead letters of earlier runs: 2;/);
+  assert.match((await shop.load(4)).err, /lacks dead letters of earlier runs: 2;/);
 });
 
-Deno.test("a column that changes its values after a migration of the source gets a warning", async () => {
+Deno.test("a column that changes its values after a migration of the source is refused", async () => {
   await using shop = await openShop(
     `create table t (id int primary key, a timestamp, b timestamptz, c char(3), d text);
      insert into t values (1, now(), now(), 'x', '9')`,
@@ -236,8 +237,8 @@ Deno.test("a column that changes its values after a migration of the source gets
     "alter d type int using d::int";
   await shop.run(migration);
   assert.match(
-    await load(),
-    /"a" of table t has no time zone.*"b" of table t has a time zone.*"c" of table t pads.*"d" of table t is text/s,
+    (await shop.loadTo(target.location, 1)).err,
+    /"a" of table t has no time zone.*"b" of table t has a time zone.*"c" of table t pads/s,
   );
   await target.run(migration);
   assert.doesNotMatch(await load("--from-start"), /warning/);

@@ -127,9 +127,9 @@ Deno.test("a backup from before a replay gets its rows again", async () => {
   await inbox.run(`drop trigger odd; vacuum into '${inbox.path("backup.db")}'`);
   await inbox.load();
   await inbox.run("delete from t");
-  assert.match((await inbox.load("--replay")).err, /table t is missing or empty/);
+  assert.match((await inbox.load("--replay", "--force")).err, /table t is missing or empty/);
   await restore();
-  const replayed = await inbox.load("--replay");
+  const replayed = await inbox.load("--replay", "--force");
   assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"], replayed.err);
   await restore();
   assert.equal((await inbox.load()).code, 0);

@@ -88,7 +88,7 @@ export class JobReport implements JobListener {
     if (oldCount > 0) {
       io.err(
         `${rejects?.path} has ${formatCount(oldCount, "dead letter")} of earlier runs; ` +
-          `after a correction, ${this.replayRemedy}, or remove the lines to discard them\n`,
+          `remove the lines to discard them, or after a correction, ${this.replayRemedy}\n`,
       );
     }
     if (deadLetterCount === 0) return;

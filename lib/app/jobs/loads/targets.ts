@@ -123,7 +123,7 @@ export class Targets {
       const size = sizes[i];
       const hasData = table.hasData ?? (size === undefined ? undefined : size > 0);
       const known = isNewInput?.(table) ? undefined : this.#get(name);
-      const verdict = judgeTarget({ name, hasData, size }, known, this.#rulesFor(table));
+      const verdict = judgeTarget({ name, hasData, size }, known, this.#rulesFor(table, known));
       if (verdict?.kind === "refusal") refusals.push({ text: verdict.text });
       if (verdict?.kind === "warning") warnings.push({ code: verdict.code, text: verdict.text });
     }
@@ -178,9 +178,13 @@ export class Targets {
     return feeding.flat().filter(({ stageType }) => stageType === "source").length > 1;
   }
 
-  #rulesFor({ action }: TablePlan): TargetRules {
-    const { dataDir, advice, isFromStart, earlier, needsStore, job, source } = this.kept.options;
-    const { reads, rules: { key, updates } } = source;
+  #rulesFor({ action }: TablePlan, known: TargetLoad | undefined): TargetRules {
+    const { dataDir, advice, isFromStart, earlier, state, needsStore, job, source } =
+      this.kept.options;
+    const { reads, rules: { key, updates, isCopy } } = source;
+    // Up to 0.8.0, only a copy has listed the files that it wrote.
+    const mayBeOwnFile = known === undefined && state !== undefined && !isCopy && !isFromStart &&
+      !isDatabase(this.stage);
     return {
       dataDir,
       advice,
@@ -188,7 +192,7 @@ export class Targets {
       hasKey: action === "update" || key.length > 0 || updates,
       readsAgain: updates && reads !== "files" && job.input.kind !== "replay",
       isFromStart,
-      hasUnlistedRows: needsStore || this.#hasOtherSources ||
+      hasUnlistedRows: needsStore || mayBeOwnFile || this.#hasOtherSources ||
         (earlier !== undefined && earlier.state === undefined),
     };
   }
