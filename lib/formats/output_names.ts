@@ -6,7 +6,7 @@ export type OutputName = typeof FILE_OUTPUT_NAMES[number];
 
 type Written = Readonly<Record<string, unknown>>;
 
-/** By extension. */
+/** The options that the extension of a target implies. */
 export const WRITTEN_BY_NAME: ReadonlyMap<string, OutputName> = new Map([
   ["csv", "csv"],
   ["tsv", "csv"],

@@ -30,7 +30,7 @@ export class MissingFields {
   }
 
   /**
-   * As `note`, for a step that keeps only the fields in `named`. Throws RecordError if no record has had the field, and
+   * Notes the field for a step that keeps only those in `named`. Throws RecordError if no record has had the field, and
    * this one would lose the value that it was meant for.
    */
   noteKept(path: string, isFound: boolean, record: StepRecord, named: readonly string[]): void {

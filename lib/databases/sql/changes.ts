@@ -9,7 +9,7 @@ import type { Column, TableShape } from "./table_shape.ts";
 
 const DECODER = new TextDecoder();
 
-/** For a sink whose options do not say whether it deletes rows or is an archive. Throws DecisionError. */
+/** Refuses deletes, since the options do not say whether the sink applies them or is an archive. Throws DecisionError. */
 export function refuseDeletes(
   rows: readonly (Row | undefined)[],
   { mode, takesDeadLetters }: SinkContext,

@@ -65,7 +65,7 @@ function isUnstated({ method, facts }: Known, clock: Order["clock"]): boolean {
   return method.given.length === 0 && facts.sequence === null && clock === undefined;
 }
 
-/** For a source that looks for new rows now or has before. Throws DecisionError if it would miss some. */
+/** Checks the cursor of a source that continues. Throws DecisionError if it would miss rows. */
 export function checkCatalog(known: Known, order: Order): void {
   const text = whyRowsAreMissed(known, order);
   if (text !== undefined) throw new DecisionError(text);

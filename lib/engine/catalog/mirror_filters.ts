@@ -4,7 +4,7 @@ import type { Config } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { replicaOptionsOf, sourceOfChanges } from "./target_tables.ts";
 
-/** For each config that has got the default, the options of its manifest. */
+/** The options of the manifest, by the config that has got the default. */
 const WRITTEN = new WeakMap<Config, Config>();
 
 /** Whether the stage filters the rows of a mirror, and its options do not say what happens to those that stop passing. */

@@ -69,7 +69,7 @@ export function widthOf(row: Pick<Row, "values"> | undefined): number {
   return row?.values?.length ?? 0;
 }
 
-/** Without empty values at its end. */
+/** Counts the values of the row, without empty ones at its end. */
 export function filledWidthOf(row: Pick<Row, "values"> | undefined): number {
   return (row?.values?.findLastIndex((value) => value.trim() !== "") ?? -1) + 1;
 }

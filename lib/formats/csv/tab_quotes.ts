@@ -33,7 +33,7 @@ export class TabQuotes {
     return this;
   }
 
-  /** Undefined while later text can decide. */
+  /** What the quotes mean; undefined while later text can decide. */
   get use(): QuoteUse | undefined {
     // A writer that encloses every text has left one damaged row.
     const isUsual = this.#enclosedCount > Math.max(this.#lineCount / 2, 3 * this.#strayCount);

@@ -71,7 +71,7 @@ function findUnchanged(record: StepRecord, inPath: readonly string[]): string[] 
   );
 }
 
-/** For a sink without `changes`, whose format has no absent values. Throws DecisionError. */
+/** Refuses updates that lack values, which a sink without `changes` would write as null. Throws DecisionError. */
 export function refuseUnchanged(records: RecordList): void {
   const isChange = (position: number): boolean =>
     (records.at(position).change.op ?? "read") !== "read";

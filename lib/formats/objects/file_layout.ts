@@ -73,7 +73,7 @@ export class FileLayout {
     return this.#folders === undefined ? targets : new Map();
   }
 
-  /** For `replace`. Undefined if the sink has no partitions, or keeps them. */
+  /** Returns what `replace` can remove; undefined if the sink has no partitions, or keeps them. */
   findStale(tables: readonly InputTable[]): StalePartitions | undefined {
     const { target, partitionBy, keepPartitions } = this.options;
     if (partitionBy === undefined || keepPartitions) return undefined;

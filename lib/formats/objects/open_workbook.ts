@@ -23,7 +23,7 @@ export class OpenWorkbook {
     return this.#bytes > 0;
   }
 
-  /** As they were asked for. */
+  /** The names of the sheets, as the records have given them. */
   get sheetNames(): string[] {
     return this.#sheets.size === 0 ? [DEFAULT_SHEET] : [...this.#sheets.keys()];
   }

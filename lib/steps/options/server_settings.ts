@@ -3,7 +3,7 @@ import * as z from "zod";
 import { DecisionError, type StepContext } from "../step.ts";
 
 export type ServerSettings = {
-  /** Undefined is as true. A step that may have run in UTC before blocks instead, where that matters. */
+  /** The default is true. A step that may have run in UTC before blocks instead, where that matters. */
   readonly serverSettings?: boolean | undefined;
 };
 
@@ -13,7 +13,7 @@ export const SERVER_SETTINGS_OPTION: z.ZodOptional<z.ZodBoolean> = z.boolean().o
     "of the server, database or role, as by default. Otherwise they run in UTC",
 });
 
-/** For a sink or a lookup. On a node, it has no position that shows whether it has run in UTC before. */
+/** Sets the default in a job. On a node, a sink or lookup has no position that shows whether it has run in UTC before. */
 export function withJobSettings<T extends ServerSettings>(options: T, { mode }: StepContext): T {
   if (mode.job === undefined) return options;
   return { ...options, serverSettings: options.serverSettings ?? true };

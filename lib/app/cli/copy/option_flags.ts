@@ -51,7 +51,7 @@ function findFlag(steps: CopySteps, namedBy: Role, [name, value]: NamedOption): 
     const header = "header" in steps.source.options ? "" : " --read header=true";
     return `--read 'columns=[NAME,…]'${header}`;
   }
-  // For files, `--exclude` names sheets.
+  // A source of files takes the names in `--exclude` for sheets.
   const isFileExclusion = name === "exclude" && hasOption(steps, role, "excludeSheets");
   const [flag, placeholder] = (isFileExclusion ? undefined : OWN_FLAGS[role].get(name)) ?? [];
   if (flag === undefined) {

@@ -17,7 +17,7 @@ export type Defaults = {
 
 type EarlierOption = "format" | "delimiter" | "reasons";
 
-/** By option: what a file has, and the value that continues it. */
+/** What an earlier file has, and the value that continues it, by option. */
 const EARLIER: Readonly<
   Record<EarlierOption, { readonly content: string; readonly value: string }>
 > = {

@@ -68,7 +68,7 @@ export class FileStore implements ObjectStore {
     return names;
   }
 
-  /** Its partitions go too, if they are empty then. */
+  /** Removes the file, and the folders of its partition if they are empty then. */
   async remove(name: string): Promise<void> {
     await this.context.files.resolve(name, "write");
     // A file system that folds letter case lists a written file under its old spelling.
