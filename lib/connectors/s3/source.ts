@@ -74,13 +74,13 @@ memory, and blocks if the prefix has more than ${groupDigits(S3_LIMITS.directory
 
 ### Errors
 
-| Situation                                               | Result                                                                                       |
-| ------------------------------------------------------- | -------------------------------------------------------------------------------------------- |
-| wrong credentials, region or bucket; throttling         | the stage is blocked, and names the cause                                                    |
-| [a header, footer or column in doubt](../formats.md#the-header) | the stage is blocked, and names the option |
-| a line, row or row group cannot be read                 | a dead letter; the rest of the object is read                                                |
-| an object is truncated, archived or in another format   | a dead letter with its key; store it again to have it read                                   |
-| an object is removed or replaced before its end is read | a [notice](../troubleshooting.md#input-that-has-vanished); a new version is read from byte 0 |
+| Situation                                                       | Result                                                                                       |
+| --------------------------------------------------------------- | -------------------------------------------------------------------------------------------- |
+| wrong credentials, region or bucket; throttling                 | the stage is blocked, and names the cause                                                    |
+| [a header, footer or column in doubt](../formats.md#the-header) | the stage is blocked, and names the option                                                   |
+| a line, row or row group cannot be read                         | a dead letter; the rest of the object is read                                                |
+| an object is truncated, archived or in another format           | a dead letter with its key; store it again to have it read                                   |
+| an object is removed or replaced before its end is read         | a [notice](../troubleshooting.md#input-that-has-vanished); a new version is read from byte 0 |
 
 ### Many objects
 

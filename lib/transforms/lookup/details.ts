@@ -21,14 +21,14 @@ steps:
   - flatten: {} # makes item_sku, item_name and item_price
 \`\`\`
 
-| Option                        | Description                                                                                       |
-| ----------------------------- | ------------------------------------------------------------------------------------------------- |
-| \`url\`                         | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference     |
-| \`username\`, \`password\`, \`tls\` | [login](README.md#logins) for \`postgres\` and \`mysql\`                                              |
-| \`path\`                        | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it         |
-| \`table\`                       | a table or view                                                                                   |
-| \`query\`                       | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key         |
-| \`serverSettings\`              | whether a query or view runs in [the server's time zone](../export.md#time-zones), or in UTC |
+| Option                        | Description                                                                                   |
+| ----------------------------- | --------------------------------------------------------------------------------------------- |
+| \`url\`                         | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference |
+| \`username\`, \`password\`, \`tls\` | [login](README.md#logins) for \`postgres\` and \`mysql\`                                          |
+| \`path\`                        | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it     |
+| \`table\`                       | a table or view                                                                               |
+| \`query\`                       | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key     |
+| \`serverSettings\`              | whether a query or view runs in [the server's time zone](../export.md#time-zones), or in UTC  |
 
 The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
 one, each statement scans the table, and with SQLite the node does nothing else meanwhile. The statement runs in a read-only transaction, so a query that

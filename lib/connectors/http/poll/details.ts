@@ -27,13 +27,13 @@ returns new items.
 
 ## What the next poll reads
 
-| The API has                         | Option                | The next poll, also after a restart                 |
-| ----------------------------------- | --------------------- | --------------------------------------------------- |
-| one page, or the oldest items first | \`order: oldest_first\` | continues after the last items, also if deletions have moved them |
-| the newest items first              | \`order: newest_first\` | starts at the first page, and ends at known items   |
-| a filter by time or id              | \`since\`               | reads all pages for the new \`\${since}\`              |
-| \`@odata.deltaLink\` on its last page | none                  | follows that link, which has the changes            |
-| none of these                       | \`resume: false\`       | delivers all items again; see [dedupe](dedupe.md)   |
+| The API has                         | Option                | The next poll, also after a restart                |
+| ----------------------------------- | --------------------- | -------------------------------------------------- |
+| one page, or the oldest items first | \`order: oldest_first\` | continues after the last items, also if they moved |
+| the newest items first              | \`order: newest_first\` | starts at the first page, and ends at known items  |
+| a filter by time or id              | \`since\`               | reads all pages for the new \`\${since}\`             |
+| \`@odata.deltaLink\` on its last page | none                  | follows that link, which has the changes           |
+| none of these                       | \`resume: false\`       | delivers all items again; see [dedupe](dedupe.md)  |
 
 Except with \`resume: false\`, only new and changed items are delivered. Only \`since\` and a delta link find a changed item on any page.
 Without \`order\`, a poll works as with \`oldest_first\`, and is blocked if the first page starts with a new item.
