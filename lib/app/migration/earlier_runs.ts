@@ -53,6 +53,7 @@ type KeptList = {
     readonly sink: Stage | undefined;
     readonly source: {
       readonly spec: PipelineSpec;
+      readonly stage: Stage;
       readonly sinks: readonly Stage[];
       readonly isDirect: boolean;
       readonly reads: "files" | "table" | "tables";
