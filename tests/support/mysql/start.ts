@@ -182,7 +182,9 @@ export class TestMysql {
 
   get #common(): string[] {
     const user = Deno.uid() === 0 ? ["--user=root"] : [];
-    return ["--no-defaults", ...user, `--datadir=${this.dir}/data`, ...FAST[this.flavor]];
+    // A server that starts deletes the temporary tables in its tmpdir, also those of other servers.
+    const folders = [`--datadir=${this.dir}/data`, `--tmpdir=${this.dir}`];
+    return ["--no-defaults", ...user, ...folders, ...FAST[this.flavor]];
   }
 
   #initialize(): Promise<void> {
