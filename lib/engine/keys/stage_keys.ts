@@ -28,7 +28,7 @@ export class StageKeys implements SharedKeys {
   #groupCount = 0;
   /** The ids of dead letters, each with the number of the last group that can have its key. */
   readonly #dead = new Map<number, number>();
-  /** How far each file has been read. */
+  /** The offset of the next unread entry, by the name of its file. */
   #offsets = new Map<string, number>();
   #readCount = -1;
   #file: KeyFile & { size: number } | undefined;
@@ -66,7 +66,7 @@ export class StageKeys implements SharedKeys {
     this.#groups.push({ entries, tickets: this.options.batches.list() });
     this.#groupCount++;
     this.#pendingBytes += entries.length;
-    // One batch that never ends would hold up all later groups.
+    // The oldest groups are dropped, since a batch that never ends would keep all later ones in memory.
     while (this.#groups.size > 1 && this.#pendingBytes > this.#maxBytes) this.#shift();
     this.options.onPending(this);
   }
