@@ -38,8 +38,13 @@ export async function replaceFileInBackground(path: string, content: string): Pr
     file.close();
   }
   await Deno.rename(temporary, path);
+  await flushDirectory(dirname(path));
+}
+
+/** Does what `syncDirectory` does, without blocking the process. */
+export async function flushDirectory(path: string): Promise<void> {
   if (Deno.build.os === "windows") return;
-  const directory = await Deno.open(dirname(path), { read: true });
+  const directory = await Deno.open(path, { read: true });
   await directory.sync().finally(() => directory.close());
 }
 
