@@ -19,6 +19,8 @@ export const PORT_LIMITS = {
   /** Checks after which the port must have accepted that connection. */
   probeChecks: 2,
   checkMs: 1_000,
+  /** A check that is later than this does not count. */
+  lateCheckMs: 200,
   /** Minimum time between two warnings about refused connections. */
   warningMs: 60_000,
 } as const;

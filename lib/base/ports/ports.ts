@@ -101,8 +101,12 @@ export class Ports {
   }
 
   #scheduleCheck(): Cancel {
-    return this.options.timers.after(PORT_LIMITS.checkMs, () => {
+    const { clock, timers } = this.options;
+    const lateAt = clock.monotonic() + PORT_LIMITS.checkMs + PORT_LIMITS.lateCheckMs;
+    return timers.after(PORT_LIMITS.checkMs, () => {
       this.#cancelCheck = this.#scheduleCheck();
+      // An overloaded process may not have got to the connections that wait for it.
+      if (clock.monotonic() > lateAt) return;
       for (const port of this.#ports.values()) port.check();
     });
   }
