@@ -11,6 +11,7 @@ import {
   RecordError,
   type Shape,
 } from "../../model/record/mod.ts";
+import { PermanentError } from "../../steps/step.ts";
 import {
   type DeclaredTypes,
   isNotFiniteJson,
@@ -126,6 +127,13 @@ export class Columns {
 
   #withShape(before: Struct, shape: Shape | undefined): { root: Struct; source: Source } {
     if (shape === undefined) return { root: before, source: NO_SOURCE };
+    // No row of such an input could be written.
+    if (shape.fields.length > STEP_LIMITS.parquetColumns) {
+      throw new PermanentError(
+        `the input has ${shape.fields.length} columns; the limit of Parquet is ` +
+          `${STEP_LIMITS.parquetColumns}; remove columns, or write it to a file of JSON lines`,
+      );
+    }
     const fields = new Map(before.fields);
     const derived = new Map<string, Field>();
     const conflicts: Field[] = [];

@@ -6,6 +6,7 @@ import { parseType, typeName } from "../../model/values/mod.ts";
 import { typedRecord } from "../../steps/fixtures_test.ts";
 import { MissingFields } from "../../steps/missing_fields.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
+import { PermanentError } from "../../steps/step.ts";
 import type { ReadableFile } from "../input.ts";
 import { openParquet } from "./read.ts";
 import { ParquetEncoder } from "./write.ts";
@@ -160,4 +161,13 @@ Deno.test("parquet: typeSet: spark writes only what Spark reads", async () => {
   assert.deepEqual([type, values], ["timestamp(6)", times[0]]);
   assert.match(error!, /^v is "2026-03-01T00:00:00.123456789Z"/);
   assert.match((await oneFile([["1"], ['{"V":1}']], options))[2]!, /^V and v differ only in case/);
+});
+
+Deno.test("an input with more columns than a file can have is refused as a whole", () => {
+  const names = Array.from({ length: 2_001 }, (_, i) => `c${i}`);
+  const { shape } = typedRecord("{}", Object.fromEntries(names.map((it) => [it, "int64"])));
+  assert.throws(
+    () => new ParquetEncoder({}, shape, new MissingFields()),
+    (error) => error instanceof PermanentError && /2001 columns.*JSON lines/.test(error.message),
+  );
 });

@@ -109,7 +109,7 @@ function checkColumns(
   const count = (existing?.columns.length ?? 0) + added.length;
   if (count > rules.maxColumns) {
     const text = `table ${name} would have ${count} columns; the limit is ${rules.maxColumns}; ` +
-      "split the input, or write it to a Parquet file";
+      "split the input, or write it to a file of JSON lines";
     refusals.push({ text });
   }
   if (existing === undefined) return { value: undefined, refusals };
