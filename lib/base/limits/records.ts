@@ -6,6 +6,11 @@ export const RECORD_LIMITS = {
   postWaitMs: 5_000,
   /** Time after that for a write that is under way. */
   postEndMs: 2_000,
+  /** How long a waiting post keeps later ones out of a pipeline that gets no more room. */
+  postTurnMs: 4_000,
+  /** How long its turn waits for the next try of a node that forwards it, and of a client after status 503. */
+  forwardedTurnMs: 500,
+  retriedTurnMs: 2_500,
   /** Records that a pipeline can always have waiting, although other pipelines have filled the node. */
   leastPipelineRoom: 100,
   /** Bytes per encoded record. From a built-in source, a value of bytes counts without its hex or base64. */
@@ -24,10 +29,9 @@ export const RECORD_LIMITS = {
   finishingMs: 5_000,
   /** How long a stop or a hand-over waits for that write and its copy. */
   lateWriteMs: 3_000,
-  /** Memory for the records of one source until then, and of all on a node. */
+  /** Memory for the records of one source until then. */
   unstoredSourceBytes: 16 * MIB,
-  unstoredBytes: 64 * MIB,
-  /** The same for one source, with the records that sinks hold for an object. */
+  /** The same with the records that sinks hold for an object. */
   unstoredHeldBytes: 24 * MIB,
   /** Memory for the dead letters that a job without a data directory has not reported yet. */
   unreportedLetterBytes: 4 * MIB,
@@ -85,13 +89,11 @@ export const DELIVERY_LIMITS = {
   concurrentCalls: 4,
   /** Concurrent calls per stage, whatever its `parallelism`. */
   concurrentCallsMax: 64,
-  /** Bytes of records in delivery; above it each pipeline has one batch at a time. */
-  bytesInFlight: 64 * MIB,
   /** Bytes of records of one pipeline in delivery; a single batch may be larger. */
   pipelineBytes: 8 * MIB,
   /** Batches of one partition that a blocked stage can try. More are taken only for the sinks of other branches. */
   batchesBehindBlocked: 64,
-  /** Bytes in delivery, of a pipeline and of its node, up to which those sinks run ahead. */
+  /** Bytes of a pipeline in delivery up to which those sinks run ahead. */
   leadBytes: 32 * MIB,
   /** Memory of each record and batch beyond its content, which counts for the `leadBytes` of a pipeline. */
   recordOverheadBytes: 512,

@@ -116,7 +116,10 @@ client closes the connection.
 A node that is starting or stopping answers 503 too, with \`Retry-After\`; a stopping node first finishes its running requests.
 Status 404 means that no enabled pipeline has the path.
 
-A request waits until there is room for all its records. Only one that could never fit is accepted in parts.
+A request waits until there is room for all its records. Only one that could never fit is accepted in parts. Later requests wait behind it,
+unless the pipeline has finished nothing for ${
+    RECORD_LIMITS.postTurnMs / 1_000
+  } s. After status 503, a retry as \`Retry-After\` asks has the same turn.
 [Limits](../limits.md#http-sources) has the maximum sizes.`,
   example: "http: { token: { env: ORDERS_TOKEN } }",
   secrets: /^(token|signature\.(secret|previousSecret))$/,

@@ -1,4 +1,5 @@
 import {
+  type Cancel,
   type Clock,
   ConveyorError,
   type Millis,
@@ -25,6 +26,7 @@ import type { RecordWriter } from "../store/record_writer.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
 import { KeyExpiry } from "./key_expiry.ts";
+import { PostLines } from "./post_line.ts";
 import { type PushClient, PushProgress, type PushResult } from "./push.ts";
 import {
   type PendingWrite,
@@ -85,6 +87,8 @@ export type IntakeOptions = {
 export type PushOptions = HandedOver & {
   /** If false, the push ends when the next record has to wait. */
   readonly canWait?: boolean;
+  /** If false, a post without room does not keep its turn, since its records do not come together again. */
+  readonly comesAgain?: boolean;
   /** Set for records that an earlier owner hands over: the pipelines that they enter. */
   readonly pipelineIds?: readonly string[] | undefined;
 };
@@ -105,6 +109,7 @@ export type IntakeCounts = {
 };
 
 const HOLDER_CHECK_MS: Millis = 100;
+const LINE_CHECK_MS: Millis = 250;
 
 /**
  * Accepts pushed records. One write stores all admitted records of a push; they are acknowledged once
@@ -114,6 +119,8 @@ export class Intake {
   readonly #options: IntakeOptions;
   readonly #admitter: PushAdmitter;
   readonly #keyExpiry: KeyExpiry;
+  readonly #lines: PostLines;
+  #cancelLineCheck: Cancel | undefined;
   /** Resumes pushes that wait for capacity in these pipelines. */
   readonly #waiting = new Map<() => void, SourcePipelines>();
   /** How often capacity was released. */
@@ -127,7 +134,8 @@ export class Intake {
     // With `dead_letter`, only a pipeline that is filled makes room.
     const takesWhole = (id: string, sourceId: string) =>
       this.#takesPosts(id, sourceId) && pipelines.get(id)?.spec.whenFull === "pause";
-    this.#admitter = new PushAdmitter(buffer, audiences, placement, copier, takesWhole);
+    const lines = this.#lines = new PostLines(options.clock);
+    this.#admitter = new PushAdmitter(buffer, audiences, placement, copier, takesWhole, lines);
     this.#keyExpiry = new KeyExpiry(buffer, options.timers);
   }
 
@@ -151,9 +159,23 @@ export class Intake {
   async push(
     batches: readonly RecordBatch[],
     client: PushClient,
-    { canWait = true, pipelineIds, ...origin }: PushOptions = {},
+    { comesAgain = true, ...options }: PushOptions = {},
   ): Promise<PushResult> {
     const push = new PushProgress(batches);
+    try {
+      return await this.#push(push, client, options);
+    } finally {
+      if (push.isComplete || !comesAgain) this.#lines.leave(push);
+      else this.#lines.keepForRepeat(push);
+    }
+  }
+
+  async #push(
+    push: PushProgress,
+    client: PushClient,
+    { canWait = true, pipelineIds, ...origin }: PushOptions,
+  ): Promise<PushResult> {
+    const { batches } = push;
     // A built-in source has just encoded the records, which takes as long as admitting them.
     const isLong = client.isBuiltIn &&
       batches.some(({ records }) => records.length > RECORD_LIMITS.unpausedRecords);
@@ -174,6 +196,7 @@ export class Intake {
       const write = await this.#store(push, pipelines, client, pipelineIds && origin);
       if (write === undefined) continue;
       const isFull = !push.isComplete && !write.isFenced;
+      this.#watchLines();
       if (isFull) this.#options.onFull(new Set([...pipelines.values()].flat()));
       if (!isFull || !canWait) {
         for (const { result, count } of push.results.flat()) this.#counts[result.status] += count;
@@ -254,7 +277,18 @@ export class Intake {
   stop(): void {
     this.#isStopped = true;
     this.#keyExpiry.stop();
+    this.#cancelLineCheck?.();
     this.onCapacityReleased();
+  }
+
+  /** Time alone can end a turn, and so give room to the posts behind it. */
+  #watchLines(): void {
+    if (this.#lines.isEmpty || this.#isStopped) return;
+    this.#cancelLineCheck ??= this.#options.timers.after(LINE_CHECK_MS, () => {
+      this.#cancelLineCheck = undefined;
+      if (this.#lines.expire()) this.onCapacityReleased();
+      this.#watchLines();
+    });
   }
 
   /**

@@ -13,6 +13,7 @@ import { type BatchRecords, distanceIn, type RecordRange } from "../wire/batch_r
 import { encodeIngestionTime } from "../wire/record.ts";
 import type { BatchWatermark, RecordBatch } from "../wire/record_batch.ts";
 import { ANNOTATION_FIELD, encodeFullRecordId } from "../../model/record/mod.ts";
+import type { PostLines } from "./post_line.ts";
 import type { PushProgress, RecordResult, ResultRange } from "./push.ts";
 import { PushedItems } from "./pushed_items.ts";
 import { validateRange } from "./validate_range.ts";
@@ -83,6 +84,7 @@ export class PushAdmitter {
     private readonly roles: { isOwner(partition: Partition): boolean },
     /** Whether the pipeline takes the batches of its source whole, or not at all. */
     private readonly takesWhole: (pipelineId: string, sourceId: string) => boolean,
+    private readonly lines: PostLines,
   ) {}
 
   /**
@@ -102,7 +104,15 @@ export class PushAdmitter {
     admission: for (let batch = push.currentBatch; batch !== undefined; batch = push.currentBatch) {
       const { watermark } = batch;
       for (let range = push.currentRange; range !== undefined; range = push.currentRange) {
-        const admitted = this.#admitRange(batch, range, pipelines, write, isHandOver, isDraining);
+        const admitted = this.#admitRange(
+          push,
+          batch,
+          range,
+          pipelines,
+          write,
+          isHandOver,
+          isDraining,
+        );
         if (admitted === undefined) break admission;
         push.addResult(admitted.result, admitted.count);
       }
@@ -130,6 +140,7 @@ export class PushAdmitter {
 
   /** Returns the result for the first records of the range; undefined if they can't be admitted now. */
   #admitRange(
+    push: PushProgress,
     { records, numbers }: RecordBatch,
     range: RecordRange,
     pipelines: SourcePipelines,
@@ -177,12 +188,14 @@ export class PushAdmitter {
     if (found.isKnown) {
       return { result: this.#duplicate(partition, id.sequence), count: found.count };
     }
-    const capacity = isHandOver || isDraining ? Infinity : this.buffer.freeCapacity(pipelineIds);
+    const rest = records.length - range.from;
+    const capacity = isHandOver || isDraining
+      ? Infinity
+      : write.recordCounts.has(source.id)
+      ? this.buffer.freeCapacity(pipelineIds)
+      : this.#takeTurn(push, pipelineIds, source.id, rest);
     const count = Math.min(found.count, capacity);
     if (count === 0) return undefined;
-    const rest = records.length - range.from;
-    const isBegun = write.recordCounts.has(source.id);
-    if (capacity < rest && !isBegun && this.#waitsForAll(pipelineIds, source.id, rest)) return;
     if (key !== "") {
       // An earlier owner can repeat its hand-over at any time, and only the key identifies these records.
       if (isHandOver && numbers === undefined) source.keys.addLasting(key, partition.epoch);
@@ -200,12 +213,27 @@ export class PushAdmitter {
     return { result: ACCEPTED, count };
   }
 
-  /** An empty pipeline gets no more room by waiting. */
-  #waitsForAll(pipelineIds: readonly string[], sourceId: string, count: number): boolean {
-    return pipelineIds.some((id) => {
-      const { used, limit } = this.buffer.backlog(id).capacity;
-      return used > 0 && count <= limit && this.takesWhole(id, sourceId);
-    });
+  /** Returns the room for the `count` records that the push has left. A post without room joins the line. */
+  #takeTurn(
+    push: PushProgress,
+    pipelineIds: readonly string[],
+    sourceId: string,
+    count: number,
+  ): number {
+    const { buffer, lines } = this;
+    const free = buffer.freeCapacity(pipelineIds);
+    const room = lines.roomFor(push, sourceId, count, free);
+    if (room >= count) {
+      lines.leave(push);
+      return room;
+    }
+    const whole = pipelineIds.filter((id) => this.takesWhole(id, sourceId));
+    if (whole.length === 0) return room;
+    lines.join(push, sourceId, count, free);
+    // An empty pipeline gets no more room by waiting.
+    const waitsForAll = whole.map((id) => buffer.backlog(id).capacity)
+      .some(({ used, limit }) => count <= limit && (used > 0 || room < free));
+    return waitsForAll ? 0 : room;
   }
 
   #nextNumber(partition: Partition): bigint {

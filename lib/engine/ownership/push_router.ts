@@ -117,7 +117,8 @@ export class PushRouter {
     const [owner = nodeId] = (await this.#findOwners(partitions, client)).values();
     if ((owner === nodeId && !await lease.renewIfExpired()) || isWithdrawn()) return [];
     if (owner === nodeId) {
-      return (await intake.push([batch], client, { canWait: false })).results.flat();
+      const once = { canWait: false, comesAgain: false };
+      return (await intake.push([batch], client, once)).results.flat();
     }
     const indexes = Array.from({ length: batch.records.length }, (_, index) => index);
     return await this.#pushPart(owner, batch, { indexes, hasWatermark: false }, client) ?? [];

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { ConveyorError, finish, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
+import { internalSourceOf } from "../../cluster/state/mod.ts";
 import type { SourceRecord } from "../../model/record/mod.ts";
 import { transientPrefixOf } from "../buffer/mod.ts";
 import { TestCluster } from "../ownership/fixtures_test.ts";
@@ -46,9 +47,42 @@ class Source {
     return new Source(cluster);
   }
 
+  /** The pipeline has an `http` source, which takes a post whole or not at all. */
+  static async startAsWebhook(nodeCount: number, maxPerStage: number): Promise<Source> {
+    const source = await Source.start(nodeCount, maxPerStage);
+    const { member } = source.cluster.node(1);
+    const { spec } = member.localState.pipelines.get("p")!;
+    const stages = spec.stages.map((it) => it.id === "src" ? { ...it, builtin: "http" } : it);
+    await member.propose({
+      type: "update_pipeline",
+      spec: { ...spec, stages },
+      expectedVersion: 0n,
+    });
+    await source.cluster.deliver(500);
+    return source;
+  }
+
   post(payload: string, key?: string, sender?: AbortSignal): void {
     void this.#posts.post([recordOf(payload, key)], sender).catch(String)
       .then((answer) => this.answers[payload] = answer);
+  }
+
+  postList(name: string, count: number): void {
+    const records = Array.from({ length: count }, () => recordOf(name));
+    void this.#posts.post(records).catch(String).then((answer) => this.answers[name] = answer);
+  }
+
+  /** Posts one record and delivers one in each 100 ms, so that the pipeline is never empty by itself. */
+  async trickle(ms: number, everyMs = 100): Promise<void> {
+    const { cluster } = this;
+    const node = cluster.node(1);
+    const partition = node.router.buffer.findPartition(internalSourceOf("src"), 0);
+    for (let passed = 0; passed < ms; passed += everyMs) {
+      this.post(`small ${cluster.time.monotonic()}`);
+      await cluster.time.advance(everyMs);
+      const slice = node.take(1, partition);
+      if (slice !== undefined) await node.finish(slice, undefined, partition);
+    }
   }
 
   /** The keys that any node has got since the start. */
@@ -113,6 +147,40 @@ for (const nodeCount of [1, 3]) {
     await source.cluster.deliver(500);
     for (const it of "def") assert.match(String(source.answers[it]), /disconnected|cancelled/);
     assert.deepEqual(source.cluster.delivered, ["a", "b"]);
+  });
+
+  Deno.test(`a large post keeps its turn before small ones, ${where}`, async () => {
+    const source = await Source.startAsWebhook(nodeCount, 10);
+    source.postList("first", 5);
+    await source.trickle(500);
+    source.postList("large", 10);
+    await source.trickle(4_000);
+    assert.equal(source.answers.large, 0);
+    await source.cluster.deliver(1_000);
+    assert.deepEqual(new Set(Object.values(source.answers)), new Set([0]));
+  });
+
+  Deno.test(`the repeat of a large post has the turn that was too late, ${where}`, async () => {
+    const source = await Source.startAsWebhook(nodeCount, 10);
+    source.postList("first", 8);
+    await source.cluster.time.advance(100);
+    source.postList("large", 10);
+    await source.trickle(6_000, 1_000);
+    assert.match(String(source.answers.large), /no room/);
+    source.postList("large", 10);
+    await source.trickle(4_800, 800);
+    assert.equal(source.answers.large, 0);
+  });
+
+  Deno.test(`a large post keeps no small one out while the sink is down, ${where}`, async () => {
+    const source = await Source.startAsWebhook(nodeCount, 10);
+    source.postList("first", 2);
+    await source.cluster.time.advance(100);
+    source.postList("large", 10);
+    await source.cluster.time.advance(100);
+    source.post("small");
+    await source.cluster.time.advance(RECORD_LIMITS.postWaitMs);
+    assert.equal(source.answers.small, 0);
   });
 
   Deno.test(`a generated key is stored only for exactlyOnce, ${where}`, async () => {
