@@ -2,6 +2,7 @@ import type { DnsServer } from "../api/dns/mod.ts";
 import type { GrpcServer } from "../api/grpc/mod.ts";
 import type { HttpServer, PostRoutes } from "../api/http/mod.ts";
 import type { Metrics } from "../api/metrics/mod.ts";
+import type { CarefulStart } from "../base/memory/mod.ts";
 import type { SocketOwners } from "../base/owner/mod.ts";
 import type { Ports } from "../base/ports/mod.ts";
 import type { LineBuffer } from "../base/telemetry/mod.ts";
@@ -30,6 +31,7 @@ export type Components = {
   owner?: OwnerCheck;
   ports?: Ports;
   stopWatchingMemory?: () => void;
+  carefulStart?: CarefulStart;
   access?: NodeAccess;
   posts?: PostRoutes;
   dir?: DataDir;

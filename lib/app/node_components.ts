@@ -45,6 +45,7 @@ import type { Components } from "./components.ts";
 import { openNodeAccess } from "./node_access.ts";
 import { createPostRoutes, startHttp } from "./node_http.ts";
 import { startMember } from "./node_member.ts";
+import { findOversized, startCarefully } from "./node_memory.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
 import { AllowedFiles } from "../formats/mod.ts";
 import { ON_NODE } from "../steps/mod.ts";
@@ -168,9 +169,11 @@ export async function start(
     askClock: (peer) => plane.askClock(peer),
   });
   metrics.attach({ clocks });
+  const carefulStart = components.carefulStart = startCarefully(dir.path, plane, logger);
   const findOwnProblems = (): Problem[] => [
     ...plane.versionGate.problems,
     ...access.problems(),
+    ...findOversized(carefulStart),
     ...components.notifier?.problems ?? [],
     ...components.pipelineFiles?.problems ?? [],
     ...warnOfClocks(nodeId, clocks.offsets),
@@ -181,6 +184,8 @@ export async function start(
     ...system,
     settings: buffer,
     admission,
+    gauge: admission,
+    startGate: carefulStart,
     makesCopies: config.records.copies > 1,
     ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
     nodeId,
@@ -442,6 +447,7 @@ export async function stop(components: Components, logger: Logger): Promise<void
   await components.http?.stop();
   components.metrics?.stop();
   components.stopWatchingMemory?.();
+  components.carefulStart?.stop();
   components.dir?.close();
   await components.access?.stop();
   logger.info("stopped");

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { MemoryGauge } from "../base/memory/mod.ts";
 import { Buffer } from "node:buffer";
 import { type Clock, nodeId, type Timers } from "../base/mod.ts";
 import { systemClock, systemTimers } from "../base/system.ts";
@@ -41,6 +42,7 @@ export class TestNode {
   timers: Timers = systemTimers;
   makesCopies = true;
   hasLateWrites = true;
+  gauge: MemoryGauge | undefined;
   /** Small enough for tests to fill it. */
   bufferSettings = { maxTotalRecords: 1_000, maxPerStage: 100, backpressureThreshold: 0.8 };
 
@@ -61,6 +63,7 @@ export class TestNode {
       settings: this.bufferSettings,
       makesCopies: this.makesCopies,
       hasLateWrites: this.hasLateWrites,
+      gauge: this.gauge,
       nodeId: this.id,
       plane: this.plane,
       store: this.store,

@@ -44,6 +44,12 @@ import { type RecoveredRecords, recoverRecords } from "./store/recovery.ts";
 import { StoreRepair } from "./store/store_repair.ts";
 import { Unconfirmed } from "./store/unconfirmed.ts";
 import { storeProgress } from "./store_progress.ts";
+import {
+  ENDLESS_MEMORY,
+  MemoryBudget,
+  type MemoryGauge,
+  type StartGate,
+} from "../base/memory/mod.ts";
 import { LateWrites } from "./sources/late_writes.ts";
 import { PausedReads } from "./sources/paused_reads.ts";
 import { ReadIntake } from "./sources/read_intake.ts";
@@ -51,6 +57,8 @@ import { ReadIntake } from "./sources/read_intake.ts";
 export type RecordRouterOptions = {
   readonly settings: BufferSettings;
   readonly admission?: Admission | undefined;
+  readonly gauge?: MemoryGauge | undefined;
+  readonly startGate?: StartGate | undefined;
   /** False for `records.copies: 1`. */
   readonly makesCopies?: boolean;
   /** False if no later start reads the store: built-in sources then wait for their sinks. */
@@ -80,6 +88,8 @@ type RecoveredParts = Omit<RecoveredRecords, "count"> & {
 /** Composes what accepts, stores, copies and hands over the records of one node. */
 export class RecordRouter {
   readonly buffer: RecordBuffer;
+  readonly memory: MemoryBudget;
+  readonly startGate: StartGate | undefined;
   readonly writer: RecordWriter;
   readonly intake: Intake;
   /** Accepts records for partitions of any node. */
@@ -125,6 +135,9 @@ export class RecordRouter {
     const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
     const { plane, nodeId, store, clock, timers, logger, hasLateWrites = true } = options;
     const node: NodeParts = { nodeId, plane, buffer, store, clock, timers, logger };
+    const { gauge = ENDLESS_MEMORY } = options;
+    const memory = this.memory = new MemoryBudget(gauge, timers, () => buffer.provisional.bytes);
+    this.startGate = options.startGate;
     this.repeats = new RepeatReporter(node);
     this.ages = new WaitingAges(node, this.pipelines);
     const writer = this.writer = new RecordWriter({
@@ -215,8 +228,12 @@ export class RecordRouter {
     const lateWrites = this.lateWrites = !hasLateWrites ? undefined : new LateWrites({
       ...common,
       unconfirmed,
+      memory,
       copier: copies.driver,
-      onAccepted: (count) => intake.addCount("accepted", count),
+      onAccepted: (count) => {
+        intake.addCount("accepted", count);
+        if (this.reads.isWaiting) this.#onCapacityReleased();
+      },
       onChange: (partition, pipelineIds) => {
         onStored(partition, pipelineIds);
         this.onProgress(partition);
@@ -226,6 +243,7 @@ export class RecordRouter {
       ...common,
       intake,
       lateWrites,
+      memory,
       pausedReads,
       unstoredSourceBytes: options.unstoredSourceBytes,
       positions,

@@ -1,6 +1,6 @@
 /** Reads a binary format whose rows come in blocks. Its positions count rows. */
 import { Buffer } from "node:buffer";
-import { NO_BYTES } from "../base/mod.ts";
+import { MEMORY_LIMITS, NO_BYTES } from "../base/mod.ts";
 import {
   cachedByShape,
   JsonCells,
@@ -8,8 +8,9 @@ import {
   SourceBatch,
   type SourceRecords,
 } from "../model/record/mod.ts";
+import type { ReadMemory } from "../steps/step.ts";
 import { FileRecords, LARGE_BYTES } from "./file_records.ts";
-import type { FileOrigin, FileRecord, Mark, RecordReader, Records } from "./input.ts";
+import type { FileOrigin, FileRecord, Mark, ReadableFile, RecordReader, Records } from "./input.ts";
 
 export type Block =
   | {
@@ -46,9 +47,32 @@ export class BlockReader implements RecordReader {
   readonly isPlain = false;
   readonly detected = "";
   #row = 0;
+  #hasEnded = false;
   #blocks: AsyncIterator<Block> | undefined;
 
-  constructor(private readonly file: BlockFile) {}
+  constructor(
+    private readonly file: BlockFile,
+    private readonly memory?: ReadMemory,
+    private readonly memoryBytes: number = 0,
+  ) {}
+
+  /** Reserves memory for the blocks, and for what the format keeps beside them, until the last one is read. */
+  static async open(
+    file: ReadableFile,
+    memory: ReadMemory | undefined,
+    openFile: () => Promise<BlockFile>,
+  ): Promise<BlockReader> {
+    if (memory === undefined) return new BlockReader(await openFile());
+    const { perBlockFileByte, blockFileBytes } = MEMORY_LIMITS;
+    const bytes = Math.min(perBlockFileByte * await file.readSize(), blockFileBytes);
+    await memory.reserve(bytes);
+    try {
+      return new BlockReader(await openFile(), memory, bytes);
+    } catch (error) {
+      memory.lower(0);
+      throw error;
+    }
+  }
 
   get mark(): Mark {
     return markAt(this.#row, this.file.checksum);
@@ -72,9 +96,9 @@ export class BlockReader implements RecordReader {
   }
 
   async read(): Promise<Records> {
-    const next = await (this.#blocks ??= this.file.blocksFrom(this.#row)).next();
-    if (next.done) return FileRecords.NONE;
-    const [block, from] = [next.value, this.#row];
+    const block = await this.#readBlock();
+    const from = this.#row;
+    if (block === undefined) return FileRecords.NONE;
     if ("rows" in block) {
       this.#row += block.rows.length;
       return new BlockRecords(block, from, this.file.checksum);
@@ -86,6 +110,20 @@ export class BlockReader implements RecordReader {
 
   readRest(): Records {
     return FileRecords.NONE;
+  }
+
+  async #readBlock(): Promise<Block | undefined> {
+    const { memory, memoryBytes } = this;
+    await memory?.finish(memoryBytes);
+    if (!this.#hasEnded) await memory?.reserve(memoryBytes);
+    let block: Block | undefined;
+    try {
+      const next = await (this.#blocks ??= this.file.blocksFrom(this.#row)).next();
+      return block = next.done ? undefined : next.value;
+    } finally {
+      this.#hasEnded = block === undefined;
+      if (this.#hasEnded) memory?.lower(0);
+    }
   }
 }
 

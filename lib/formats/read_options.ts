@@ -2,7 +2,7 @@ import type { Message, ProblemCode } from "../base/mod.ts";
 import type { RecordError } from "../model/record/mod.ts";
 import { withoutQuoted } from "../steps/quoted_values.ts";
 import { DoubtError } from "./file_text.ts";
-import type { StepStatus } from "../steps/step.ts";
+import type { ReadMemory, StepStatus } from "../steps/step.ts";
 import type { Multiline } from "./lines/multiline.ts";
 import type { Typing, TypingOptions } from "./typing/typing.ts";
 
@@ -89,6 +89,8 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly typing?: Typing | undefined;
   /** Not set in a first pass. */
   readonly notices?: ReadNotices | undefined;
+  /** Is set for the reader whose records a source pushes. */
+  readonly memory?: ReadMemory | undefined;
   /** Ends a first pass, which can read for long without a record. */
   readonly signal?: AbortSignal | undefined;
 };

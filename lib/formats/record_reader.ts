@@ -58,7 +58,7 @@ export async function openReader(
   if (format.kind === "blocks") {
     const packed = compressionOfBytes(head);
     if (packed !== undefined) throw new FileError(`is ${name} within ${packed}; unpack it`);
-    return new BlockReader(await format.open(file, options));
+    return await BlockReader.open(file, options.memory, () => format.open(file, options));
   }
   return await TextReader.open(file, { ...options, detectFormat: format.cut(options) }, detected);
 }

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { doubtOf, type FormatOptions } from "./read_options.ts";
-import { STEP_LIMITS } from "../base/mod.ts";
+import { MEMORY_LIMITS, STEP_LIMITS } from "../base/mod.ts";
 import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
 import {
@@ -30,7 +30,7 @@ const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
 
 type TextOptions =
   & Pick<FormatOptions, "notices" | "skipFooter" | "items" | "refusesOpenEnd">
-  & Pick<FormatOptions, "offersItems" | "follow" | "hidesRows" | "isForwardOnly">
+  & Pick<FormatOptions, "offersItems" | "follow" | "hidesRows" | "isForwardOnly" | "memory">
   & {
     readonly detectFormat: DetectFormat;
     readonly encoding?: string | undefined;
@@ -120,6 +120,22 @@ export class TextReader implements RecordReader {
   }
 
   async read(fileEnding: FileEnding): Promise<FileRecords> {
+    const { memory } = this.options;
+    await memory?.finish(MEMORY_LIMITS.perByte * this.#buffer.length);
+    let records = FileRecords.NONE;
+    try {
+      return records = await this.#readRecords(fileEnding);
+    } finally {
+      if (records.length === 0) memory?.lower(0);
+      // The rest would keep the whole buffer of a long record.
+      const { length, buffer: { byteLength } } = this.#buffer;
+      if (byteLength > 2 * Math.max(length, READ_BYTES) + READ_BYTES) {
+        this.#buffer = Buffer.from(this.#buffer);
+      }
+    }
+  }
+
+  async #readRecords(fileEnding: FileEnding): Promise<FileRecords> {
     this.#format ??= await this.#detectFormat(fileEnding);
     if (this.#format === undefined) return FileRecords.NONE;
     let isScanned = false;
@@ -140,7 +156,10 @@ export class TextReader implements RecordReader {
       if (records.length === 0 && isEnd) this.#endText(fileEnding);
       if (records.length > 0 || isEnd) return records;
       this.options.signal?.throwIfAborted();
-      if (this.#mark.offset === offset) isEnd = !await this.#fill();
+      if (this.#mark.offset !== offset) continue;
+      const bytes = this.#buffer.length + this.#countToRead();
+      await this.options.memory?.reserve(MEMORY_LIMITS.perByte * bytes);
+      isEnd = !await this.#fill();
     }
   }
 
@@ -237,11 +256,15 @@ export class TextReader implements RecordReader {
     }
   }
 
-  /** Returns false at the end of the file. */
-  async #fill(readBytes: number = this.options.readBytes ?? READ_BYTES): Promise<boolean> {
-    // A long record is searched again after each read, so reads grow with it.
+  /** A long record is searched again after each read, so reads grow with it. */
+  #countToRead(readBytes: number = this.options.readBytes ?? READ_BYTES): number {
     const room = STEP_LIMITS.sourceRecordBytes + 1 - this.#buffer.length;
-    const bytes = await this.#read(Math.max(readBytes, Math.min(this.#buffer.length, room)));
+    return Math.max(readBytes, Math.min(this.#buffer.length, room));
+  }
+
+  /** Returns false at the end of the file. */
+  async #fill(readBytes?: number): Promise<boolean> {
+    const bytes = await this.#read(this.#countToRead(readBytes));
     // The copy frees the large buffer of a file at rest.
     const isWhole = this.#buffer.length === 0 && bytes.length > 0;
     this.#buffer = isWhole ? bytes : Buffer.concat([this.#buffer, bytes]);

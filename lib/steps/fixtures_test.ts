@@ -17,6 +17,7 @@ import {
   type HttpHandler,
   IN_TRIAL,
   type Progress,
+  type ReadMemory,
   type ResumePoint,
   type SinkKind,
   type SourceKind,
@@ -198,7 +199,8 @@ export class SourceRun {
   readonly finished: Promise<void>;
   error: unknown;
 
-  constructor(source: SourceStep, { partition = 0, from, onPush, progress }: {
+  constructor(source: SourceStep, { partition = 0, from, onPush, progress, memory }: {
+    readonly memory?: ReadMemory | undefined;
     readonly progress?: Progress;
     readonly partition?: number;
     readonly from?: ResumePoint | undefined;
@@ -209,7 +211,7 @@ export class SourceRun {
       this.records.push(...records);
     };
     const { signal } = this.#controller;
-    this.finished = source.run({ partition, from, push, signal, progress })
+    this.finished = source.run({ partition, from, push, signal, progress, memory })
       .catch((error: unknown) => void (this.error = error));
   }
 

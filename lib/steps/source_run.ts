@@ -19,7 +19,20 @@ export type PartitionRead = {
   readonly progress?: Progress | undefined;
   /** Set for a queue on a node. */
   readonly intake?: QueueIntake | undefined;
+  readonly memory?: ReadMemory | undefined;
 };
+
+/** The part of the node's memory that one run has for what it reads. All sizes are totals, in bytes of memory. */
+export interface ReadMemory {
+  /** More than this can never fit. */
+  readonly mostBytes: number;
+  /** Waits in turn until the run has at least `bytes`. Rejects when the run is stopped. */
+  reserve(bytes: number): Promise<void>;
+  /** Returns all above `bytes`. */
+  lower(bytes: number): void;
+  /** Call between a push and the next read. Returns all above `keptBytes`, and can wait for room in the pipeline. */
+  finish(keptBytes?: number): Promise<void>;
+}
 
 /** Tells the source of a queue how much to fetch. What it has fetched is accepted even if the pipeline is full by then. */
 export interface QueueIntake {

@@ -25,6 +25,8 @@ export type PassOptions = {
   readonly maxGrowthBytes: number;
   /** A record fails if its outputs exceed it by so much. */
   readonly recordGrowthBytes: number;
+  /** Waits until the outputs may grow by `bytes` more. */
+  readonly reserve?: (bytes: number) => Promise<void>;
 };
 
 /** Of one member. */
@@ -43,6 +45,9 @@ const [RECORD_STEPS, CLOCK_STEPS] = [20, 4_000];
 
 /** An output that was larger at any step is compacted, since its text can be a slice of that form. */
 const COMPACTED_BYTES = 2 * KIB;
+
+/** Growth that needs no reservation, and the factor by which a reservation exceeds the growth so far. */
+const [FREE_GROWTH_BYTES, RESERVE_FACTOR] = [64 * KIB, 1.5];
 
 /** The member `at` streams the outputs of `record`. */
 type Streaming = {
@@ -92,6 +97,7 @@ class Pass {
   #peakBytes = 0;
   #growthBytes = 0;
   #tracedBytes = 0;
+  #allowedBytes: number;
 
   constructor(
     private readonly members: readonly PassMember[],
@@ -99,18 +105,21 @@ class Pass {
     private readonly options: PassOptions,
   ) {
     this.#counts = members.map(() => ({ processed: 0, outputs: 0 }));
+    this.#allowedBytes = options.reserve === undefined ? Infinity : FREE_GROWTH_BYTES;
   }
 
   async run(records: RecordList): Promise<PassOutcome> {
     const { slices, signal } = this.options;
-    const [results, outputs] = [[] as StepResult[], new Outputs(records)];
+    const results: StepResult[] = [];
+    const outputs = new Outputs(records);
     // A bulk sink starts a call at the same time. Its server is idle until it has handled a few short answers.
     if (records.length > DELIVERY_LIMITS.batchRecords) slices.startShort();
     try {
       const work = this.#runAll(records, results, outputs);
       while (!slices.timed(() => this.#runSlice(work))) {
+        if (this.#neededBytes > this.#allowedBytes) await this.#reserve();
         // Expressions can be expensive; the node must answer heartbeats in between.
-        await slices.pause();
+        else await slices.pause();
         signal.throwIfAborted();
       }
       return { results, counts: this.#counts };
@@ -121,8 +130,20 @@ class Pass {
 
   /** Returns whether the work has ended. */
   #runSlice(work: Pausable<void>): boolean {
-    while (!work.next().done) if (this.options.slices.isOver()) return false;
+    while (!work.next().done) {
+      if (this.options.slices.isOver() || this.#neededBytes > this.#allowedBytes) return false;
+    }
     return true;
+  }
+
+  get #neededBytes(): number {
+    return this.#growthBytes + this.#keptBytes;
+  }
+
+  async #reserve(): Promise<void> {
+    const bytes = Math.ceil(RESERVE_FACTOR * this.#neededBytes);
+    await this.options.reserve?.(bytes - this.#allowedBytes);
+    this.#allowedBytes = bytes;
   }
 
   *#runAll(records: RecordList, results: StepResult[], outputs: Outputs): Pausable<void> {
@@ -132,7 +153,7 @@ class Pass {
       const { entry } = record;
       this.#inner = undefined;
       this.#isSplit = false;
-      this.#keptBytes = this.#peakBytes = 0;
+      this.#peakBytes = 0;
       let result = this.#apply(entry === undefined ? 0 : this.#indexOf(entry), record);
       if (result.kind === "streaming") {
         this.#maxKeptBytes = record.size + this.options.recordGrowthBytes;
@@ -143,6 +164,7 @@ class Pass {
       results.push(result);
       const growthBytes = growthOf(result, record.size);
       this.#growthBytes += growthBytes;
+      this.#keptBytes = 0;
       if (this.#isClockDue(record.size + growthBytes) && results.length < records.length) yield;
     }
   }

@@ -46,8 +46,14 @@ export class PostingNode {
     );
     const path = join(this.folder, "pipelines.yaml");
     await Deno.writeTextFile(path, documents.join("\n---\n"));
-    const { code, stderr } = await runProgram(["apply", "-f", path, "--server", this.node.address]);
-    assert.equal(code, 0, stderr);
+    const { code, stdout, stderr } = await runProgram([
+      "apply",
+      "-f",
+      path,
+      "--server",
+      this.node.address,
+    ]);
+    assert.equal(code, 0, stderr + stdout);
   }
 
   async request(path: string, init?: RequestInit): Promise<Answer> {

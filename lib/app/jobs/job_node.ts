@@ -113,10 +113,12 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
   const plane = node.controlPlane;
   const earlierSpecs = await applyPipelines(plane, pipelines);
   const common = { ...system, nodeId: ID, plane, logger };
+  const guard = new MemoryGuard(config.limits.memoryThreshold, systemClock);
   const records = await RecordRouter.start({
     ...{ ...common, onFatal },
     ...{ settings: config.buffer, store: dir.records },
-    admission: new MemoryGuard(config.limits.memoryThreshold, systemClock),
+    admission: guard,
+    gauge: guard,
     hasLateWrites: dataDir !== undefined,
     unstoredSourceBytes: options.batchLimits?.unstoredSourceBytes,
   });

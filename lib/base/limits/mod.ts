@@ -10,6 +10,7 @@ export * from "./grpc.ts";
 export * from "./history.ts";
 export * from "./http.ts";
 export * from "./log.ts";
+export * from "./memory.ts";
 export * from "./multiline.ts";
 export * from "./pipelines.ts";
 export * from "./ports.ts";

@@ -3,11 +3,13 @@ import {
   type Cancel,
   type Clock,
   ConveyorError,
+  MEMORY_LIMITS,
   MIB,
   type Millis,
   STEP_LIMITS,
   type Timers,
 } from "../mod.ts";
+import type { MemoryGauge } from "./memory_budget.ts";
 import {
   type Effort,
   freeUnusedMemory,
@@ -40,7 +42,7 @@ const PAUSES = {
 } as const;
 
 /** Detects that memory is running out, so that the node can reject new load in time. */
-export class MemoryGuard implements Admission {
+export class MemoryGuard implements Admission, MemoryGauge {
   #use: MemoryUse = { resident: 0, limit: 0, heap: 0, heapLimit: 0 };
   #readAt: Millis = -Infinity;
   #unreadBytes = 0;
@@ -89,6 +91,25 @@ export class MemoryGuard implements Admission {
     const mebibytes = Math.ceil(neededBytes / MIB);
     const more = this.#isOverloaded ? "" : `, and its requests would need ${mebibytes} MiB more`;
     throw new ConveyorError("resource_exhausted", this.#describe() + more, CHECK_MS);
+  }
+
+  budgetBytes(): number {
+    if (this.#use.limit === 0) this.#measure();
+    return MEMORY_LIMITS.budgetShare * Math.min(this.#use.limit, this.#use.heapLimit);
+  }
+
+  hasRoom(bytes: number): boolean {
+    this.#refresh();
+    this.#collectUntilFits(this.#reservedBytes + bytes);
+    return this.#fits(this.#reservedBytes + bytes);
+  }
+
+  mayHaveGarbage(): boolean {
+    return this.#use.resident - this.#liveBytes > GARBAGE_SHARE * this.#use.limit;
+  }
+
+  onUsed(bytes: number): void {
+    this.#unreadBytes += bytes;
   }
 
   capacityBytes(): number {
@@ -145,8 +166,7 @@ export class MemoryGuard implements Admission {
   /** Whether the process is close to being killed, and has grown since the last full collection. */
   #isUrgent(): boolean {
     const { resident, limit } = this.#use;
-    return resident > limit * (1 + this.threshold) / 2 &&
-      resident - this.#liveBytes > GARBAGE_SHARE * limit;
+    return resident > limit * (1 + this.threshold) / 2 && this.mayHaveGarbage();
   }
 
   #fits(bytes: number): boolean {

@@ -1,7 +1,7 @@
 /** The memory of this process, as the kernel, the C library and V8 see it. */
 import process from "node:process";
 import { getHeapStatistics } from "node:v8";
-import { findLimitFiles } from "./cgroups.ts";
+import { findLimitFiles, type LimitFile } from "./cgroups.ts";
 
 export type MemoryLimit = { readonly bytes: number; readonly origin: string };
 
@@ -23,6 +23,7 @@ type OpenLimit = { readonly file: Deno.FsFile; readonly origin: string };
 
 /** The limit files stay open, since the limit of a running container can change. */
 let limitFiles: readonly OpenLimit[] = [];
+let killsBeforeStart = 0;
 let trimAllocator: ((padBytes: bigint) => number) | undefined;
 
 /** Needs all permissions of Deno, which guards /proc and /sys. Without them, it does nothing. */
@@ -31,11 +32,24 @@ export function openProcessMemory(): void {
   if (Deno.permissions.querySync({ name: "ffi" }).state !== "granted") return;
   const read = (name: string): string =>
     attempt(() => Deno.readTextFileSync(`/proc/self/${name}`)) ?? "";
-  limitFiles = findLimitFiles(read("cgroup"), read("mountinfo")).flatMap(({ version, path }) =>
+  const found = findLimitFiles(read("cgroup"), read("mountinfo"));
+  killsBeforeStart = readKillCount(found.at(-1));
+  limitFiles = found.flatMap(({ version, path }) =>
     attempt(() => ({ file: Deno.openSync(path), origin: `cgroup v${version}` })) ?? []
   );
   const symbols = { malloc_trim: { parameters: ["usize"], result: "i32" } } as const;
   trimAllocator = attempt(() => Deno.dlopen("libc.so.6", symbols))?.symbols.malloc_trim;
+}
+
+/** How many processes the kernel had killed in the cgroup for lack of memory, when this one started. */
+export function killCount(): number {
+  return killsBeforeStart;
+}
+
+function readKillCount(limit: LimitFile | undefined): number {
+  const name = limit?.version === 1 ? "memory.oom_control" : "memory.events";
+  const text = limit && attempt(() => Deno.readTextFileSync(limit.path.replace(/[^/]+$/, name)));
+  return Number(/^oom_kill (\d+)$/m.exec(text ?? "")?.[1] ?? 0);
 }
 
 /** The lowest limit of the cgroups, or the memory of the machine. */

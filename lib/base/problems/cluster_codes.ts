@@ -98,6 +98,13 @@ export const CLUSTER_CODES = {
     remedy: "check its log and its memory limit",
     quotesNoRecord: true,
   },
+  pipeline_too_large: {
+    effect: "stalled",
+    meaning: "A node has run out of memory with only this pipeline, and does not run it any more.",
+    remedy:
+      "raise the node's memory limit, or make the input smaller and then disable and enable the pipeline",
+    quotesNoRecord: true,
+  },
   certificate_invalid: {
     effect: "stalled",
     meaning: "Clients or other nodes refuse the certificate of a node.",

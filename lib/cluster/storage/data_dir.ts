@@ -52,6 +52,7 @@ export const FILE_NAMES = {
   keys: "keys",
   audit: "audit",
   crashes: "crashes",
+  run: "run.json",
 } as const;
 
 /** The backup from which the first node on a restored directory takes its state. */

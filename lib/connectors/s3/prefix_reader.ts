@@ -303,7 +303,7 @@ export class PrefixReader {
       const options = { ...this.options, follow: false, name: object.key, typing, notices };
       const reader = await openReader(
         file,
-        { ...options, ...this.#columns.readOptions, offersItems: true },
+        { ...options, ...this.#columns.readOptions, offersItems: true, memory: this.run.memory },
         from?.detected || undefined,
       );
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);

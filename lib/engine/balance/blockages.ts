@@ -17,7 +17,7 @@ export function findStageProblem(dispatcher: Dispatcher, pipelineId: string): st
   const runner = dispatcher.runner(pipelineId);
   if (runner === undefined) return undefined;
   for (const { id } of runner.routes.stages) {
-    const { blockage } = runner.driver.core.statusOf(id);
+    const { blockage } = runner.statusOf(id);
     const isLocal = blockage?.kind === "unreachable" || blockage?.kind === "failing";
     const reason = isLocal ? blockage.reason : runner.noticesOf(id)?.wait?.reason;
     if (reason !== undefined) return reason;

@@ -98,14 +98,14 @@ export function openSource(
   return {
     partitions: (signal) =>
       opener.use(async (it) => await it.partitions?.(signal) ?? ONLY_PARTITION),
-    async run({ partition, from, push, signal, progress, intake }) {
+    async run({ from, push, signal, progress, ...rest }) {
       // A run with new options continues after what the previous one has pushed.
       let point = from;
-      const pushAndNote: Push = async (records, ...rest) => {
+      const pushAndNote: Push = async (records, sender) => {
         const { sequence = 0n, position = NO_BYTES } = records.at(-1) ?? {};
         const isClean = records instanceof SourceBatch && records.parts.failed.size === 0;
         const redacted = isClean ? records : Array.from(records, (it) => opener.redactRecord(it));
-        const outcome = await push(redacted, ...rest);
+        const outcome = await push(redacted, sender);
         if (sequence > 0n) point = { sequence, position };
         return outcome;
       };
@@ -117,7 +117,7 @@ export function openSource(
         },
       };
       try {
-        const read = { partition, push: pushAndNote, progress: markAndNote, intake };
+        const read = { ...rest, push: pushAndNote, progress: markAndNote };
         await opener.keepRunning(signal, (it, signal) => it.run({ ...read, from: point, signal }));
       } catch (error) {
         // Waits are cancelled by an error.

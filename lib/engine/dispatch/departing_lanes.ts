@@ -13,7 +13,7 @@ export function findDelivery(delivery: Delivery, lane: Partition): DeliveryState
   const { held } = delivery;
   const ids = [...lane.pipelineIds()];
   const isBlocked = (id: string): boolean =>
-    delivery.runner(id)?.driver.core.isBlocked === true ||
+    delivery.runner(id)?.isBlocked === true ||
     delivery.runner(id)?.pauses.has(lane) === true ||
     held.holdsOf(id, lane).some(({ state }) => state === "failing");
   if (ids.some(isBlocked)) return "blocked";

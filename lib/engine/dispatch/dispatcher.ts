@@ -110,7 +110,6 @@ export class Dispatcher implements RunnerEvents {
       nextProbes: new Map(),
       budget: new EvaluationBudget(timers, clock),
       taps: this.taps,
-      inProgress: { bytes: 0 },
       logger: rateLimited(logger, {
         ...{ clock, intervalMs: LOG_INTERVAL_MS },
         by: ["pipeline", "stage"],
@@ -261,8 +260,10 @@ export class Dispatcher implements RunnerEvents {
   onIdle(): void {
     if (!this.isStopping) return;
     // A call that is cancelled can have been written, and would be repeated.
-    const isAwaited = ({ driver: { isBusy, core }, hasHalted }: PipelineRunner) =>
-      isBusy && !hasHalted &&
+    const isAwaited = (
+      { driver: { isBusy, core }, hasHalted, onlyWaitsForMemory }: PipelineRunner,
+    ) =>
+      isBusy && !hasHalted && !onlyWaitsForMemory &&
       (this.#waitsForBlocked || !core.isBlocked || core.expectsAnswer);
     if (this.#runners.values().some(isAwaited)) return;
     this.held.flushAll();

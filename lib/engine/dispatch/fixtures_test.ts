@@ -38,6 +38,7 @@ export type PipelineOptions = {
   readonly deadLetter?: Partial<NonNullable<PipelineSpec["deadLetter"]>>;
   readonly whenFull?: PipelineSpec["whenFull"];
   readonly changeStage?: (stage: Stage) => Stage;
+  readonly gauge?: TestNode["gauge"];
   readonly clock?: Clock;
   readonly timers?: Timers;
   /** Delivery starts with `TestPipeline.start`. */
@@ -59,6 +60,7 @@ export class TestPipeline {
   ): Promise<void> {
     const node = new TestNode(plane);
     node.bufferSettings = options.buffer ?? node.bufferSettings;
+    node.gauge = options.gauge;
     node.clock = options.clock ?? node.clock;
     node.timers = options.timers ?? node.timers;
     const pipeline = new TestPipeline(node, options);

@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { eventually } from "../../../tests/support/eventually.ts";
 import type { Edge } from "../../../tests/support/pipelines.ts";
+import { ENDLESS_MEMORY } from "../../base/memory/mod.ts";
+import { MIB } from "../../base/mod.ts";
 import { FEATURE_VERSION } from "../../cluster/state/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { type PipelineOptions, TestPipeline } from "./fixtures_test.ts";
@@ -130,6 +132,36 @@ Deno.test("a lead ends at its limit of memory, with a warning", () => {
     assert.deepEqual([run.up.numbers, run.down.numbers], [upTo(11), upTo(11)]);
   });
 });
+
+/** A budget in which every batch needs its turn, and none fits beside another claim. */
+const FULL = { ...ENDLESS_MEMORY, budgetBytes: () => 1, hasRoom: (bytes: number) => bytes === 0 };
+
+Deno.test("a blocked pipeline gives its memory to others, stays blocked, and repeats nothing", () =>
+  withOutage({ gauge: FULL }, async (run) => {
+    const { pipeline: { node }, up, down } = run;
+    await run.trickle([1]);
+    await eventually("the sink is blocked", () => node.stage("down").blockedBy !== undefined);
+    const other = node.router.memory.open("delivery");
+    await other.take(10 * MIB);
+    assert.match(node.stage("down").blockedBy ?? "", /503/);
+    await node.push([{ sequence: 2, payload: "2" }]);
+    other.close();
+    await recover(run);
+    assert.deepEqual([up.numbers, down.numbers], [[1, 2], [1, 2]]);
+  }));
+
+Deno.test("a stop does not wait for a pipeline that has given its memory away, and repeats nothing", () =>
+  withOutage({ gauge: FULL }, async (run) => {
+    const { pipeline, up, down } = run;
+    await run.trickle([1]);
+    await pipeline.node.router.memory.open("delivery").take(10 * MIB);
+    await pipeline.dispatcher.stop(3_600_000);
+    await pipeline.node.router.stop();
+    await pipeline.node.restart();
+    pipeline.start();
+    await recover(run);
+    assert.deepEqual([up.numbers, down.numbers], [[1], [1]]);
+  }));
 
 Deno.test("an overflow makes dead letters only for the sink that is down", async () => {
   const buffer = { ...BUFFER, maxPerStage: 20 };

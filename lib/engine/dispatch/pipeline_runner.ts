@@ -31,6 +31,7 @@ import { ServicePool, type ServicePoolOptions } from "../services/service_pool.t
 import { callStage, type StageCallOptions } from "../services/stage_call.ts";
 import type { StageTaps } from "../taps/stage_taps.ts";
 import { Deliveries } from "./deliveries.ts";
+import { DeliveryMemory } from "./delivery_memory.ts";
 import {
   PipelineDriver,
   type PipelinePorts,
@@ -98,6 +99,9 @@ export class PipelineRunner implements PipelinePorts {
   readonly #deliveries: Deliveries;
   readonly #slices: Slices;
   readonly #openBatches = new OpenBatches();
+  readonly #memory: DeliveryMemory;
+  /** Blockages from before the pipeline gave its memory back. A stage without records has none of its own. */
+  readonly #earlierBlockages = new Map<string, StageStatus["blockage"]>();
   readonly #firstBacklog: PipelineBacklog;
 
   constructor(
@@ -111,6 +115,12 @@ export class PipelineRunner implements PipelinePorts {
     this.#slices = new Slices(options);
     this.#sinkCalls = new SinkCalls(options.timers, options.limits.formerTargetMs);
     this.#deliveries = new Deliveries(options.plane, options.clock.wall());
+    this.#memory = new DeliveryMemory(options.records.memory, options.timers, {
+      whenAdmitted: () => options.records.startGate?.whenAdmitted(pipelineId),
+      isBlocked: () => this.driver.core.isBlocked && !options.events.isStopping,
+      stepBack: () => this.#stepBack(),
+      wake: () => this.driver.send({ type: "wake" }),
+    });
     this.driver = new PipelineDriver(this.#makeVersion(), this, { ...options, pipelineId });
   }
 
@@ -126,7 +136,17 @@ export class PipelineRunner implements PipelinePorts {
   /** The status that the core has, with the pauses of partitions. */
   statusOf(stageId: string): StageStatus {
     const status = this.driver.core.statusOf(stageId);
-    return { ...status, blockage: status.blockage ?? this.pauses.blockageOf(stageId) };
+    const blockage = status.blockage ?? this.#earlierBlockages.get(stageId);
+    return { ...status, blockage: blockage ?? this.pauses.blockageOf(stageId) };
+  }
+
+  get isBlocked(): boolean {
+    return this.driver.core.isBlocked || this.#earlierBlockages.size > 0;
+  }
+
+  /** A stop does not wait for the turn of such a pipeline. */
+  get onlyWaitsForMemory(): boolean {
+    return this.#memory.isWaiting && this.#calls.size === this.#memory.passCount;
   }
 
   /** Undefined unless the stage has a built-in step. */
@@ -141,7 +161,7 @@ export class PipelineRunner implements PipelinePorts {
 
   /** The partition may have records for the pipeline, or another owner. */
   add(lane: Partition): void {
-    this.driver.endStaleBatches(lane);
+    if (this.driver.endStaleBatches(lane)) this.#memory.endRest();
     this.driver.send({ type: "records", lane });
   }
 
@@ -166,6 +186,7 @@ export class PipelineRunner implements PipelinePorts {
   /** The batches in progress become dead letters, and no others start. */
   onDeleted(): void {
     this.#isDeleted = true;
+    this.#memory.endRest();
     this.#sinkCalls.keepOnly(new Set());
     this.driver.send({ type: "go_back" });
     this.#closePools();
@@ -173,6 +194,7 @@ export class PipelineRunner implements PipelinePorts {
 
   close(): void {
     this.driver.close();
+    this.#memory.close();
     this.#closePools();
   }
 
@@ -218,6 +240,7 @@ export class PipelineRunner implements PipelinePorts {
     if (stored === undefined || stored === this.#planned || this.#isDeleted) return undefined;
     records.refresh();
     if (this.isOver) return undefined;
+    this.#memory.endRest();
     const before = this.routes;
     this.routes = records.pipelines.get(this.backlog.pipelineId) ?? before;
     // The waiting records are sent again, along other edges.
@@ -228,12 +251,11 @@ export class PipelineRunner implements PipelinePorts {
 
   take(lane: LaneKey, request: TakeRequest, recordsInProgress: number): TakenBatch | Refusal {
     const { backlog, options } = this;
-    const { limits, records, inProgress, events } = options;
+    const { limits, records, events } = options;
     const partition = lane as Partition;
     if (this.#isElsewhere) this.#skipped.add(partition);
-    const nodeBytes = request.isAhead ? limits.leadBytes : limits.bytesInFlight;
-    const isNodeFull = !request.isFirst && inProgress.bytes >= nodeBytes;
-    if (events.isStopping || this.#isDeleted || this.isSucceeded || isNodeFull) return "later";
+    if (events.isStopping || this.#isDeleted || this.isSucceeded) return "later";
+    if (!this.#memory.mayTake(request.isFirst)) return "later";
     options.held.check(partition);
     // A stale batch must end first: the next batch has the same records, and needs its receipts.
     if (this.driver.endStaleBatches(lane)) return "empty";
@@ -264,7 +286,16 @@ export class PipelineRunner implements PipelinePorts {
       options,
       this.#onDeadLetter,
       this.#openBatches.add(slice),
+      this.#memory,
     );
+  }
+
+  #stepBack(): void {
+    for (const id of [...this.routes.stages.map((it) => it.id), DEAD_LETTER_STAGE]) {
+      const { blockage } = this.driver.core.statusOf(id);
+      if (blockage !== undefined) this.#earlierBlockages.set(id, blockage);
+    }
+    this.driver.send({ type: "go_back" });
   }
 
   readonly #onDeadLetter = (record: StepRecord): void => {
@@ -277,6 +308,7 @@ export class PipelineRunner implements PipelinePorts {
     batch: RecordList,
   ): Promise<CallOutcome<StepRecord>> | Deferral {
     const { records, plane, clock, events, signal } = this.options;
+    this.#earlierBlockages.delete(stageId);
     const pool = this.#pools.get(stageId);
     const now = clock.monotonic();
     pool?.update(plane.localState);
@@ -305,6 +337,7 @@ export class PipelineRunner implements PipelinePorts {
       return isHalted ? { verdicts, unanswered, doubt } : { ...outcome, doubt };
     });
     const reported: Promise<void> = ended.then(() => {}).then(() => {
+      this.#memory.releaseEndedPasses();
       this.#calls.delete(reported);
       this.reportRepeats(stageId);
       // The call can have blocked its stage after the source began to wait.
@@ -334,13 +367,15 @@ export class PipelineRunner implements PipelinePorts {
     const pass = kind === "records" ? this.#passes.get(stageId) : undefined;
     if (pass === undefined) return callStage(pool, kind, batch, { ...this.options, signal });
     const { clock, taps, limits } = this.options;
-    return pass.call(batch, clock.monotonic(), {
-      slices: this.#slices,
-      signal,
-      isTraced: taps.isOpen,
-      maxGrowthBytes: limits.roundGrowthBytes,
-      recordGrowthBytes: limits.recordGrowthBytes,
-    });
+    return this.#memory.runPass(signal, (reserve) =>
+      pass.call(batch, clock.monotonic(), {
+        slices: this.#slices,
+        signal,
+        isTraced: taps.isOpen,
+        maxGrowthBytes: limits.roundGrowthBytes,
+        recordGrowthBytes: limits.recordGrowthBytes,
+        reserve,
+      }));
   }
 
   whyFull(): string | undefined {
@@ -392,7 +427,13 @@ export class PipelineRunner implements PipelinePorts {
     const { core } = this.driver;
     const [pause] = this.pauses.partitions;
     const bottleneck = pause === undefined || core.isBlocked ? core.bottleneck : pause.stageId;
-    if (!this.#isDeleted) this.backlog.bottleneck = bottleneck;
+    const [earlier] = this.#earlierBlockages.keys();
+    if (!this.#isDeleted) this.backlog.bottleneck = earlier ?? bottleneck;
+    this.#memory.setGrowth(core.growthBytes);
+    if (!this.driver.isBusy) {
+      this.#earlierBlockages.clear();
+      this.#memory.onDrained();
+    }
     if (this.isOver) queueMicrotask(() => events.onOver(this));
     events.onIdle();
   }

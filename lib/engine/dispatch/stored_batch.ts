@@ -16,6 +16,7 @@ import type { RecordRouter } from "../record_router.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
 import { entryStagesFor } from "../routing/source_route.ts";
 import type { Deliveries } from "./deliveries.ts";
+import type { DeliveryMemory } from "./delivery_memory.ts";
 import { deletedPipeline } from "./discard_backlog.ts";
 import type { HeldBatches } from "./held_batches.ts";
 import type { TakenBatch } from "./pipeline_driver.ts";
@@ -26,8 +27,6 @@ export type StoredBatchOptions = {
   readonly clock: Clock;
   readonly limits: DeliveryLimits;
   readonly held: HeldBatches;
-  /** Size of the records in delivery, over all pipelines. */
-  readonly inProgress: { bytes: number };
 };
 
 const DAMAGED = "DATA_LOSS: the record is damaged on this node's disk";
@@ -39,6 +38,7 @@ export class StoredBatch implements TakenBatch {
   readonly receipts: readonly Receipt[];
   readonly #epoch: Revision;
   readonly #renumberCount: number;
+  #reservedBytes = 0;
   #wasLoaded = false;
   #isHeld = false;
   #isKept = false;
@@ -53,9 +53,9 @@ export class StoredBatch implements TakenBatch {
     private readonly options: StoredBatchOptions,
     private readonly onDeadLetter: (record: StepRecord) => void,
     private readonly ticket: Ticket,
+    private readonly memory: DeliveryMemory,
   ) {
     this.isReplay = size.log === lane.replayed;
-    options.inProgress.bytes += size.bytes;
     this.#epoch = lane.epoch;
     this.#renumberCount = lane.renumberCount;
     this.receipts = options.records.buffer.receipts.take(size);
@@ -83,6 +83,11 @@ export class StoredBatch implements TakenBatch {
 
   async load({ routes }: BatchRouter): Promise<readonly Entry[] | undefined> {
     const { lane, size: slice, options: { records: { writer }, plane } } = this;
+    if (!slice.log.isCurrent(slice)) return undefined;
+    this.#releaseMemory();
+    const reserved = this.memory.reserveBatch(slice.bytes);
+    if (reserved !== undefined) await reserved;
+    this.#reservedBytes = slice.bytes;
     if (!slice.log.isCurrent(slice)) return undefined;
     if (this.isDeleted() || lane.isOfDeletedPipeline(slice)) {
       return void await writer.giveUp(lane, slice, deletedPipeline(slice.pipelineId));
@@ -126,6 +131,7 @@ export class StoredBatch implements TakenBatch {
 
   append(next: StoredBatch): void {
     this.size = concatSlices(this.size, next.size);
+    this.#reservedBytes += next.#reservedBytes;
     for (const hold of next.#holds) if (!this.#holds.includes(hold)) this.#holds.push(hold);
   }
 
@@ -187,9 +193,14 @@ export class StoredBatch implements TakenBatch {
 
   end(): void {
     if (!this.#isHeld) this.ticket.close();
-    this.options.inProgress.bytes -= this.size.bytes;
+    this.#releaseMemory();
     this.options.records.onBatchEnded?.(this.lane, this.size);
     this.options.records.onProgress(this.lane);
+  }
+
+  #releaseMemory(): void {
+    this.memory.release(this.#reservedBytes);
+    this.#reservedBytes = 0;
   }
 }
 

@@ -1,4 +1,5 @@
 import { type Cancel, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
+import type { MemoryBudget } from "../../base/memory/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PackedItems } from "../../cluster/storage/mod.ts";
 import type { Partition, Provisional, RecordRun, StateChange } from "../buffer/mod.ts";
@@ -17,6 +18,7 @@ export type LateWritesOptions = NodeParts & {
   readonly audiences: Audiences;
   readonly unconfirmed: Unconfirmed;
   readonly copier: Copier;
+  readonly memory: Pick<MemoryBudget, "isFullOfReads">;
   readonly onAccepted: (count: number) => void;
   /** More of its records can be delivered or committed. */
   readonly onChange: (partition: Partition, pipelineIds: readonly string[]) => void;
@@ -140,6 +142,7 @@ export class LateWrites {
     const now = clock.monotonic();
     const unstored = this.#storable().filter(({ run }) => !run.isStored);
     const found: Entry[] = [];
+    const { isFullOfReads } = this.options.memory;
     let bytes = 0;
     for (const [partition, entries] of Map.groupBy(unstored, (it) => it.partition)) {
       const isFinishing = entries[0]?.run.provisional?.isFinishing?.();
@@ -148,7 +151,8 @@ export class LateWrites {
       const isUrgent = !isFinishing &&
         buffer.provisional.totalBytesOf(partition.sourceId) > RECORD_LIMITS.unstoredSourceBytes;
       const isLate = (run: RecordRun): boolean =>
-        run.storedAt <= readBefore || (isUrgent && run.provisional?.isLasting?.() === true);
+        isFullOfReads || run.storedAt <= readBefore ||
+        (isUrgent && run.provisional?.isLasting?.() === true);
       const isDue = ({ run }: Entry): boolean => this.#awaited.has(run) || isLate(run);
       const due = entries.slice(0, entries.findLastIndex(isDue) + 1);
       for (const entry of canStore(partition, due) ? due : []) {

@@ -5,7 +5,7 @@ import {
   messageOf,
   type Millis,
 } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { sleep, unlessAborted } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import {
   findFailureKind,
@@ -19,11 +19,13 @@ import type { Logger } from "../../base/telemetry/mod.ts";
 import { Posts, type PostsOptions } from "./posts.ts";
 import { openQueueIntake } from "./queue_intake.ts";
 import type { Reading } from "./read_intake.ts";
+import { SourceMemory } from "./source_memory.ts";
 import { UnfinishedPushes } from "./unfinished_pushes.ts";
 import { openPosition } from "../catalog/mod.ts";
 
 export type PartitionRunOptions = PostsOptions & {
   readonly source: SourceStep;
+  readonly pipelineId: string;
   /** The source whose partitions it runs on: `sourceId`, or its internal one for a queue on a node. */
   readonly storedSourceId: string;
   readonly status: StepStatus;
@@ -140,10 +142,16 @@ export class PartitionRun {
   }
 
   async #read(onProgress: () => void): Promise<void> {
-    const { partition } = this;
-    if (partition === undefined) await this.#receive(onProgress);
-    else if (this.#isQueue) await this.#fetch(partition, onProgress);
-    else await this.#readOwned(partition, onProgress);
+    const { partition, options: { records, pipelineId } } = this;
+    const { signal } = this.#abort;
+    if (partition === undefined) return await this.#receive(onProgress);
+    const admitted = records.startGate?.whenAdmitted(pipelineId);
+    if (admitted !== undefined) await unlessAborted(admitted, signal);
+    signal.throwIfAborted();
+    if (this.#isQueue) return await this.#fetch(partition, onProgress);
+    const waitForRoom = (): Promise<void> => records.reads.whenRoom(partition, signal);
+    const memory = new SourceMemory(records.memory, signal, waitForRoom);
+    await this.#readOwned(partition, memory, onProgress).finally(() => memory.close());
   }
 
   async #fetch(partition: Partition, onProgress: () => void): Promise<void> {
@@ -174,7 +182,11 @@ export class PartitionRun {
     await this.options.source.run({ partition: this.number, from: undefined, push, signal });
   }
 
-  async #readOwned(partition: Partition, onProgress: () => void): Promise<void> {
+  async #readOwned(
+    partition: Partition,
+    memory: SourceMemory,
+    onProgress: () => void,
+  ): Promise<void> {
     const { source, sourceId, plane, records: router, storage, seal, unseal } = this.options;
     const { signal } = this.#abort;
     await router.positions.load(partition);
@@ -191,9 +203,10 @@ export class PartitionRun {
       const last = records.at(-1)?.sequence ?? sequence;
       const since = waitingSince ?? records.at(0)?.eventTimeMs;
       if (since !== undefined && since > 0) unfinished.add(last, since);
-      const reading = { signal, seal, storage: storage(isRebased), onPause };
+      const reading = { signal, seal, storage: storage(isRebased), onPause, held: memory };
       isRebased = false;
       const duplicateCount = await router.reads.add(partition, records, reading);
+      memory.onPushed();
       sequence = last;
       if (duplicateCount > 0) router.onProgress(partition);
       onProgress();
@@ -223,7 +236,7 @@ export class PartitionRun {
     };
     signal.throwIfAborted();
     const from = latest && { sequence, position: unseal(latest.bytes) };
-    await source.run({ partition: this.number, from, push, signal, progress });
+    await source.run({ partition: this.number, from, push, signal, progress, memory });
     // A partition outlives its input until the retention ends, but only unfinished records can pause it.
     if (partition.committedOffset >= sequence) partition.name = "";
   }

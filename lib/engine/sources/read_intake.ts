@@ -1,12 +1,12 @@
 import type { Storage } from "../../steps/mod.ts";
 import {
-  type Admission,
   assertInvariant,
   ConveyorError,
   type Millis,
   RECORD_LIMITS,
   type Revision,
 } from "../../base/mod.ts";
+import type { MemoryBudget } from "../../base/memory/mod.ts";
 import { unlessAborted } from "../../base/wait.ts";
 import { isAbsent } from "../../cluster/state/mod.ts";
 import {
@@ -25,10 +25,11 @@ import type { Audiences } from "../store/audiences.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
 import type { LateWrites } from "./late_writes.ts";
 import type { PausedReads } from "./paused_reads.ts";
+import type { HeldRead } from "./source_memory.ts";
 
 export type ReadIntakeOptions = NodeParts & {
   readonly intake: Intake;
-  readonly admission?: Admission | undefined;
+  readonly memory: Pick<MemoryBudget, "isFullOfReads">;
   readonly lateWrites: LateWrites | undefined;
   readonly unstoredSourceBytes?: number | undefined;
   readonly pausedReads: PausedReads;
@@ -46,6 +47,7 @@ export type Reading = {
   /** Returns the stored form of a position. */
   readonly seal: (state: Uint8Array) => Uint8Array;
   readonly storage: Storage;
+  readonly held?: HeldRead | undefined;
   /** See `Progress.onPause`. */
   readonly onPause?: ((ended: Promise<void>) => void) | undefined;
 };
@@ -102,9 +104,14 @@ export class ReadIntake {
         await ended;
         continue;
       }
-      const to = findEnd(given, from, this.#findRoom(partition, pipelineIds));
+      const to = findEnd(given, from, this.#findRoom(partition, pipelineIds, reading));
       if (to === from) {
-        await this.#waitForRoom(partition, pipelineIds, signal);
+        const isPressable = reading.held?.isPressed === false;
+        await this.#waitForRoom(
+          partition,
+          pipelineIds,
+          isPressable ? reading.held.pressed : signal,
+        );
         continue;
       }
       const run = toRun(batch, from, to, audiences.get(pipelineIds));
@@ -124,6 +131,17 @@ export class ReadIntake {
       from = to;
     }
     return knownCount;
+  }
+
+  get isWaiting(): boolean {
+    return this.#waiting.size > 0;
+  }
+
+  /** Resolves when the pipelines of the source take records, or when `signal` is aborted. */
+  async whenRoom({ sourceId }: Partition, signal: AbortSignal): Promise<void> {
+    const { intake } = this.options;
+    const pipelineIds = (await intake.findPipelines([sourceId])).get(sourceId) ?? [];
+    while (!signal.aborted && intake.findRoom(pipelineIds) === 0) await intake.whenReleased(signal);
   }
 
   /** Whether a source of the pipeline waits for memory that only the end of more records can free. */
@@ -167,21 +185,22 @@ export class ReadIntake {
   }
 
   /** The number of records that fit now. If none does, it asks for room. */
-  #findRoom(partition: Partition, pipelineIds: readonly string[]): number {
+  #findRoom(partition: Partition, pipelineIds: readonly string[], { held }: Reading): number {
     const { intake, store } = this.options;
     if (partition.isUnstored && store.deadLetterBytes >= RECORD_LIMITS.unreportedLetterBytes) {
       return 0;
     }
-    return this.#lacksMemory(partition) ? 0 : intake.findRoom(pipelineIds);
+    if (this.#lacksMemory(partition)) return 0;
+    // On disk, the records keep no other source waiting.
+    return held?.isPressed && !partition.isUnstored ? Infinity : intake.findRoom(pipelineIds);
   }
 
   #lacksMemory({ sourceId, numbered, isUnstored }: Partition): boolean {
-    const { buffer: { provisional } } = this.options;
+    const { buffer: { provisional }, memory } = this.options;
     const { unstoredSourceBytes = RECORD_LIMITS.unstoredSourceBytes } = this.options;
-    const isAtLimit = provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
-      provisional.bytesOf(sourceId) >= unstoredSourceBytes ||
+    const isAtLimit = provisional.bytesOf(sourceId) >= unstoredSourceBytes ||
       provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes ||
-      this.options.admission?.overloadReason() !== undefined;
+      memory.isFullOfReads;
     // Each partition can have one batch, if a late write frees its memory again. Otherwise each source can.
     const hasBatch = !isUnstored
       ? numbered.last?.run.provisional !== undefined
@@ -199,7 +218,8 @@ export class ReadIntake {
     pipelineIds: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    const { intake, onFull } = this.options;
+    const { intake, onFull, lateWrites, memory } = this.options;
+    if (memory.isFullOfReads) lateWrites?.check();
     const released = intake.whenReleased(signal);
     this.#waiting.set(partition, pipelineIds);
     if (partition.isUnstored && this.#lacksMemory(partition)) onFull(pipelineIds);

@@ -55,6 +55,7 @@ export type RunningSourceOptions =
   & Omit<
     PartitionRunOptions,
     | "source"
+    | "pipelineId"
     | "sourceId"
     | "storedSourceId"
     | "createdRevision"
@@ -177,6 +178,7 @@ export class RunningSource {
       ...options,
       logger,
       source,
+      pipelineId,
       sourceId,
       storedSourceId: readsQueue(stage) && !origin.isJob ? internalSourceOf(sourceId) : sourceId,
       createdRevision: found.createdRevision,

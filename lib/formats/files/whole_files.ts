@@ -25,7 +25,9 @@ export async function readWholeFiles(
   files: readonly WholeFile[],
   options: WholeOptions,
   context: StepContext,
-  { from, push, signal }: Pick<PartitionRead, "from" | "push"> & { readonly signal?: AbortSignal },
+  { from, push, signal, memory }: Pick<PartitionRead, "from" | "push" | "memory"> & {
+    readonly signal?: AbortSignal;
+  },
   ending: FileEnding = "final",
 ): Promise<void> {
   const { status, clock } = context;
@@ -46,7 +48,7 @@ export async function readWholeFiles(
       const typing = inputs?.typingOf(name);
       const notices = noticesFor(status, name);
       const own = { ...options, ...readOptions, name, typing, notices, offersItems: true };
-      const reader = await openReader(content, own);
+      const reader = await openReader(content, { ...own, memory });
       const extend = pathColumns.open(name, reader.pathTypes);
       for (let records; (records = await reader.read(ending)).length > 0;) {
         const { detected = "", mark, isPlain } = reader;

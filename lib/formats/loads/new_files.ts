@@ -192,7 +192,7 @@ export class NewFiles {
   async #push(
     { file: { path: name, metadata }, load, skipped }: PlannedFile,
     content: ReadableFile,
-    { push, signal }: PartitionRead,
+    { push, signal, memory }: PartitionRead,
   ): Promise<void> {
     const { status } = this.context;
     const typing = this.#inputs?.typingOf(name);
@@ -203,6 +203,7 @@ export class NewFiles {
       name,
       typing,
       notices,
+      memory,
       offersItems: true,
     };
     const reader = await openReader(content, options, load.detected || undefined);

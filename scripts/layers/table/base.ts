@@ -65,7 +65,8 @@ export const BASE: Layers = {
     folders: ["base"],
   }),
   "base/memory": impure({
-    purpose: "Finds the memory limit, and admits requests below it",
+    purpose: "Finds the memory limit, and shares it among requests, reads and deliveries",
+    packages: ["zod"],
     folders: ["base"],
   }),
   "base/descriptors": impure({

@@ -60,6 +60,7 @@ export const ROOT_FILES: readonly string[] = [
   "lib/app/node_components.ts",
   "lib/app/node_http.ts",
   "lib/app/node_member.ts",
+  "lib/app/node_memory.ts",
   "lib/app/owner_check.ts",
   "lib/app/serve.ts",
   "lib/app/shares.ts",

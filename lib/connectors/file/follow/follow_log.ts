@@ -187,6 +187,7 @@ function createReading(run: LogRun, container: ContainerLog | undefined): LogRea
           format,
           typing,
           notices,
+          memory: run.read.memory,
           skipsHole: true,
           offersItems: true,
           hidesRows: run.context.feedsMask?.(),

@@ -152,6 +152,7 @@ export class LogPusher {
     this.#sequence = sequence;
     this.#position = position;
     onStored(before);
+    await this.options.read.memory?.finish();
   }
 
   /** Returns false if the records continue the last series. */

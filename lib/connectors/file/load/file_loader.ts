@@ -107,6 +107,7 @@ export class FileLoader {
     try {
       for (;;) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
+        this.options.memory?.lower(0);
         if (endsWithInput(mode)) return;
         onPresence(seen !== undefined || this.#reading !== undefined);
         await watcher.waitForChange(name, seen, waitMs, this.signal);

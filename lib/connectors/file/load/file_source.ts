@@ -210,7 +210,7 @@ export class FileSource implements SourceStep {
 
   async #readPath(
     name: string,
-    { partition, from, push, signal, progress }: PartitionRead,
+    { partition, from, push, signal, progress, memory }: PartitionRead,
     unread: UnreadInput,
     after?: bigint,
   ): Promise<void> {
@@ -256,6 +256,7 @@ export class FileSource implements SourceStep {
         optionsChecksum: checksumOfOptions(this.options),
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
         progress,
+        memory,
         unread,
         more: shownName,
         mayStayOpen: () => running.size <= FILE_LIMITS.openFiles,

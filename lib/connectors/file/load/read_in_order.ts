@@ -16,7 +16,7 @@ const LISTED_ERRORS = 10;
 /** A file that cannot be read does not hold up the others. Its error is thrown at the end. */
 export async function readInOrder(
   names: readonly string[],
-  { from, push, signal }: PartitionRead,
+  { from, push, signal, memory }: PartitionRead,
   { status }: StepContext,
   readFile: ReadFile,
 ): Promise<void> {
@@ -35,7 +35,7 @@ export async function readInOrder(
   for (const [partition, name] of names.entries()) {
     try {
       if (await readState(name) !== undefined) {
-        await readFile(name, { partition, from, push: pushAndNote, signal }, last);
+        await readFile(name, { partition, from, push: pushAndNote, signal, memory }, last);
         continue;
       }
       const text = `${name} was removed before it was read`;

@@ -5,6 +5,7 @@ import {
   fromStageConfig,
   type FullContext,
   PermanentError,
+  type ReadMemory,
   type ResumePoint,
   StageNotices,
   toStageConfig,
@@ -43,6 +44,7 @@ export class Job {
   point: ResumePoint | undefined;
   /** The sum of the pauses. */
   nowMs = 0;
+  memory: ReadMemory | undefined;
 
   constructor(
     public options: Record<string, unknown>,
@@ -65,6 +67,7 @@ export class Job {
     const source = openSource(POLL, fromStageConfig(toStageConfig(this.options)), context);
     const run: SourceRun = new SourceRun(source, {
       from: this.point,
+      memory: this.memory,
       progress: {
         usedUpTo: 0n,
         rebase: () => {},

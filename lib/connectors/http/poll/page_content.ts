@@ -18,6 +18,7 @@ import {
   FORMATS,
   JSON_FORMATS,
 } from "../../../formats/formats.ts";
+import { compressionOfBytes } from "../../../formats/compression.ts";
 import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
@@ -92,6 +93,12 @@ function checkCount(count: number, maxItems: number): void {
     `a page needs too much memory: the limit on this node is ${maxItems} short items; ` +
     "request smaller pages, or raise the memory limit";
   throw new PageError(message, "none");
+}
+
+/** Whether the records of the response are much larger than its body. */
+export function isPacked({ bytes, headers }: PageResponse): boolean {
+  return headers.has("content-encoding") ||
+    (compressionOfBytes(bytes) ?? blockFormatOf(bytes)) !== undefined;
 }
 
 /** Removes gzip or zstd from a file that is served as it is, and reads formats without fields for pages. */

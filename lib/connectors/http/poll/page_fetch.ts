@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
 import type { HttpClient } from "../../../steps/http_client.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import type { PageMemory } from "./page_memory.ts";
 import { type PageRequest } from "./page_request.ts";
 import {
   answerOf,
@@ -48,6 +49,7 @@ export type Api = {
   readonly origin: string;
   readonly client: HttpClient;
   readonly tokens: AccessTokens | undefined;
+  readonly memory: PageMemory;
 };
 
 type Redirection = { readonly status: number; readonly target: URL };
@@ -65,7 +67,7 @@ const TRANSIENT: readonly number[] = [408, 409, 423, 425, 429];
 /** Only the API's origin gets the headers, the token and the body. Throws StepUnavailableError. */
 export async function fetchPage(
   request: PageRequest,
-  { origin, client, tokens }: Api,
+  { origin, client, tokens, memory }: Api,
   context: StepContext,
   limit: Limit,
 ): Promise<PageResponse> {
@@ -82,9 +84,9 @@ export async function fetchPage(
         client,
         url.href,
         { ...init, headers: withoutUnpacking(headers) },
-        context,
+        { ...context, timers: memory.excuse(context.timers) },
         limit,
-        (it) => readResponse(it, url, isOwn, context),
+        (it) => readResponse(it, url, isOwn, context, memory),
       );
     };
     const result = await (isOwn && tokens ? tokens.authorize(limit, send) : send());
@@ -118,11 +120,12 @@ async function readResponse(
   url: URL,
   isOwn: boolean,
   context: StepContext,
+  memory: PageMemory,
 ): Promise<PageResponse | Redirection | PageError> {
   const { status, headers, ok } = response;
   const now = context.clock.wall();
   const pauseMs = retryAfterMs(headers, now) || rateLimitMs(status, headers, now);
-  if (ok) return { url, status, headers, pauseMs, bytes: await readBody(response, url) };
+  if (ok) return { url, status, headers, pauseMs, bytes: await readBody(response, url, memory) };
   const { message } = await answerOf(withPlainBody(response), url.href, context);
   const location = locationOf(headers);
   if (REDIRECTS.includes(status) && location !== undefined) {
@@ -148,25 +151,41 @@ export function resolveLink(target: string, base: URL): URL {
   throw new PageError(`${base.host} names a next page that is not an HTTP URL`, "none");
 }
 
-async function readBody({ body }: Response, { host }: URL): Promise<Buffer> {
+function checkSize(bytes: number, { host }: URL, memory: PageMemory): void {
   const { pollPageBytes } = HTTP_STEP_LIMITS;
+  const reason = bytes <= pollPageBytes
+    ? memory.whyTooLarge(bytes)
+    : `is larger than ${pollPageBytes} bytes; ask for smaller pages in url, or download it and use the file source`;
+  if (reason !== undefined) throw new PageError(`the response of ${host} ${reason}`, "none");
+}
+
+async function readBody(
+  { body, headers }: Response,
+  url: URL,
+  memory: PageMemory,
+): Promise<Buffer> {
+  const announced = Number(headers.get("content-length")) || 0;
   const parts: Uint8Array<ArrayBuffer>[] = [];
   // Without a buffer of ours, each part of 4 KiB would get one of 64 KiB.
   const reader = body?.getReader({ mode: "byob" });
   let buffer = new ArrayBuffer(READ_BYTES);
-  for (let length = 0; reader !== undefined;) {
-    const { done, value } = await reader.read(new Uint8Array(buffer));
-    if (done) break;
-    if ((length += value.length) > pollPageBytes) {
-      await reader.cancel();
-      throw new PageError(
-        `the response of ${host} is larger than ${pollPageBytes} bytes; ask for smaller pages in ` +
-          "url, or download it and use the file source",
-        "none",
-      );
+  let reservedBytes = 0;
+  try {
+    for (let length = 0; reader !== undefined;) {
+      const { done, value } = await reader.read(new Uint8Array(buffer));
+      if (done) break;
+      const bytes = Math.max(announced, length += value.length);
+      checkSize(bytes, url, memory);
+      if (bytes > reservedBytes) {
+        reservedBytes = announced || Math.min(2 * length, HTTP_STEP_LIMITS.pollPageBytes);
+        await memory.reserveBody(reservedBytes);
+      }
+      parts.push(value.slice());
+      buffer = value.buffer;
     }
-    parts.push(value.slice());
-    buffer = value.buffer;
+  } catch (error) {
+    await reader?.cancel().catch(() => {});
+    throw error;
   }
   const bytes = Buffer.concat(parts);
   // Returns the memory now: a collection may come only after the page has been parsed.

@@ -12,8 +12,9 @@ import { noticesFor } from "../../../formats/read_options.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
 import { Slices } from "../../../steps/in_slices.ts";
 import { AccessTokens } from "../access_tokens.ts";
-import { findItemLimit, unpackPage } from "./page_content.ts";
+import { findItemLimit, isPacked, unpackPage } from "./page_content.ts";
 import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
+import type { PageMemory } from "./page_memory.ts";
 import type { PageCursor, PageRequest } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
 
@@ -39,6 +40,7 @@ export class PageReader {
     private readonly options: PollOptions,
     private readonly context: StepContext,
     private readonly signal: AbortSignal,
+    private readonly memory: PageMemory,
   ) {
     this.#client = new HttpClient(options);
     this.#tokens = options.oauth2 && new AccessTokens(options.oauth2, options, context);
@@ -103,9 +105,10 @@ export class PageReader {
 
   /** Throws StepUnavailableError. */
   async readOnce<T>(request: PageRequest, parse: (it: PageResponse) => Work<T>): Promise<T> {
-    const { options: { url, timeout }, context, signal } = this;
+    const { options: { url, timeout }, context, signal, memory } = this;
     const { clock, timers, status } = context;
     const { host, origin } = new URL(url);
+    await memory.free();
     for (let leftMs; (leftMs = this.#pausedUntil - clock.monotonic()) > 0;) {
       status.report({
         kind: "wait",
@@ -116,7 +119,8 @@ export class PageReader {
         status.report({ kind: "wait", key: "pause", text: undefined })
       );
     }
-    const api = { origin, client: this.#client, tokens: this.#tokens };
+    await memory.startRequest();
+    const api = { origin, client: this.#client, tokens: this.#tokens, memory };
     const response = await fetchPage(request, api, context, { signal, limitMs: timeout })
       .catch((error: unknown) => {
         if (error instanceof PageError) this.#pausedUntil = clock.monotonic() + error.pauseMs;
@@ -126,7 +130,11 @@ export class PageReader {
     const notices = noticesFor(status, `the response of ${response.url.host}`);
     const slices = new Slices(context);
     const maxItems = findItemLimit(context.freeMemoryBytes?.());
+    if (isPacked(response)) await memory.reserveUnpacked(response.bytes.length);
     const unpacked = await unpackPage(response, { ...this.options, notices, maxItems }, slices);
+    const reason = memory.whyTooLarge(unpacked.bytes.length);
+    if (reason !== undefined) throw new PageError(`the response of ${host} ${reason}`, "none");
+    await memory.reserveItems(unpacked.bytes, unpacked.records?.length);
     if (unpacked.bytes.length > STEP_LIMITS.unpausedParseChars) await slices.pause();
     const page = await slices.run(parse(unpacked));
     status.report({ kind: "wait", key: "request", text: undefined });

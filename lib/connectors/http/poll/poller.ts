@@ -13,6 +13,7 @@ import {
 } from "./page_content.ts";
 import { PageError, type PageResponse, TRUST } from "./page_fetch.ts";
 import { findMovedItems, isCountedPlace, type ReadPage } from "./moved_items.ts";
+import type { PageMemory } from "./page_memory.ts";
 import { PageReader } from "./page_reader.ts";
 import { textOf } from "../form_body.ts";
 import { FIRST, type PageCursor, type PageRequest, requestFor } from "./page_request.ts";
@@ -49,6 +50,27 @@ type Page = Content & {
   readonly nextPage: NextPage;
 };
 
+/** A page without its texts, which must not stay in memory while the next one waits for it. */
+type TakenPage = Pick<Page, "digests" | "digest" | "read" | "nextPage"> & {
+  readonly rowCount: number;
+  readonly isEnd: boolean;
+  readonly hasNew: boolean;
+};
+
+/** The page before, if it can have got more items since it was read. */
+type OpenPage = { readonly rowCount: number; readonly state: PollState };
+
+/** What a poll knows of the pages before the next one. */
+type Before = {
+  /** Whether the place of the page comes from an earlier poll. */
+  readonly isStored: boolean;
+  /** Whether the page has the cursor of the one before. */
+  readonly isRepeat: boolean;
+  /** The digest of the page before. */
+  readonly previous: string;
+  readonly open: OpenPage | undefined;
+};
+
 /** Items of the first page that are compared to notice a change. */
 const HEAD_ITEMS = 32;
 
@@ -68,9 +90,10 @@ export class Poller {
     private readonly context: StepContext,
     private readonly run: PollRun,
     private readonly signal: AbortSignal,
+    private readonly memory: PageMemory,
   ) {
     const { url, since, order } = options;
-    this.#reader = new PageReader(options, context, signal);
+    this.#reader = new PageReader(options, context, signal, memory);
     this.#host = new URL(url).host;
     // With `since`, an old item can have changed.
     this.#rule = { since, stopsEarly: order === "newest_first" && since === undefined };
@@ -93,6 +116,7 @@ export class Poller {
         if (endsWithInput(mode)) return;
         status.report({ kind: "wait", key: "pages", text: problem });
         run.dueAt = clock.monotonic() + interval;
+        await this.memory.free();
       }
     } finally {
       for (const key of ["pages", "request"]) status.report({ kind: "wait", key, text: undefined });
@@ -121,34 +145,26 @@ export class Poller {
     let { place, read, seen } = run.state;
     let [emptyCount, previous, isRepeat] = [0, "", false];
     let atPrevious = run.state;
-    /** The page before, if it can have got more items since it was read. */
-    let open: { readonly page: Page; readonly state: PollState } | undefined;
+    let open: OpenPage | undefined;
     for (let count = 1;; count++) {
       const request = this.#requestFor(place);
       visited.add(keyOf(request));
-      const page = await this.#readUnlessExpired({ place, read }, request, count === 1);
-      if (page === undefined) return await this.#readPages();
-      const { rows, digests, nextPage } = page;
-      if (rows.length > 0 && page.digest === previous && !isRepeat) {
+      const page = await this.#takePage({ place, read, seen }, request, {
+        isStored: count === 1,
+        isRepeat,
+        previous,
+        open,
+      });
+      if (page === "start_again") return await this.#readPages();
+      if (page === "same") {
         run.state = atPrevious;
         const remedy = isCounted ? "check parameter, or set total or more" : "check next or cursor";
         return `${pagesOf} do not end: two in a row have the same items; ${remedy}`;
       }
-      if (open !== undefined && rows.length > 0) await this.#complete(open.page, open.state);
-      const wasSeen = await inSlices(this.context, findSeen(seen, digests));
-      if (count === 1 && await this.#stepBack(wasSeen)) return await this.#readPages();
-      if (isRepeat && this.#reader.tryCount > 1) {
-        this.#warn(
-          "scroll",
-          `${pagesOf} have one cursor, so a request that failed can have skipped one`,
-        );
-      }
-      // A number past the last page need not be where the next item appears.
-      if (rows.length > 0 || !isCounted) run.state = { ...run.state, place, read, seen };
-      const { isEnd, hasNew } = await this.#deliver(page, place, wasSeen);
+      const { rowCount, digests, nextPage, isEnd, hasNew } = page;
       if (isEnd) return undefined;
       atPrevious = run.state;
-      open = this.#canGrow(page) ? { page, state: run.state } : undefined;
+      open = this.#canGrow(page) ? { rowCount, state: run.state } : undefined;
       if (nextPage.kind === "end" && this.#rule.stopsEarly && run.state.scan?.known.forgotten) {
         this.#warn(
           "repeats",
@@ -164,7 +180,7 @@ export class Poller {
       const key = keyOf(this.#requestFor(next));
       // A scroll has one cursor for all pages.
       isRepeat = key === keyOf(request);
-      if (isRepeat && (nextPage.kind === "end" || (!hasNew && count > 1) || rows.length === 0)) {
+      if (isRepeat && (nextPage.kind === "end" || (!hasNew && count > 1) || rowCount === 0)) {
         if (nextPage.kind === "end" || !nextPage.isPromised) return undefined;
         return `${pagesOf} do not end: there are more items, but the next page is the same; check next or cursor`;
       }
@@ -179,7 +195,7 @@ export class Poller {
       [place, read, previous] = [next, isRepeat && !hasNew ? read : page.read, page.digest];
       if (!isCounted || run.state.scan) run.state = { ...run.state, place, read, seen };
       if (nextPage.kind === "end") return undefined;
-      emptyCount = rows.length === 0 ? emptyCount + 1 : 0;
+      emptyCount = rowCount === 0 ? emptyCount + 1 : 0;
       if (emptyCount >= HTTP_STEP_LIMITS.pollEmptyPages) {
         const remedy = more === undefined
           ? "set more to the field that is false on the last page"
@@ -191,6 +207,33 @@ export class Poller {
         return `${pagesOf} have not ended after ${maxPages}; if there are more, raise maxPages`;
       }
     }
+  }
+
+  /** Reads one page, and delivers its new items. */
+  async #takePage(
+    { place, read, seen }: Pick<PollState, "place" | "read" | "seen">,
+    request: PageRequest,
+    { isStored, isRepeat, previous, open }: Before,
+  ): Promise<TakenPage | "start_again" | "same"> {
+    const { run, options } = this;
+    const page = await this.#readUnlessExpired({ place, read }, request, isStored);
+    if (page === undefined) return "start_again";
+    const { rows: { length: rowCount }, digests, digest, nextPage } = page;
+    if (rowCount > 0 && digest === previous && !isRepeat) return "same";
+    if (open !== undefined && rowCount > 0) await this.#complete(open.rowCount, open.state);
+    const wasSeen = await inSlices(this.context, findSeen(seen, digests));
+    if (isStored && await this.#stepBack(wasSeen)) return "start_again";
+    if (isRepeat && this.#reader.tryCount > 1) {
+      this.#warn(
+        "scroll",
+        `the pages of ${this.#host} have one cursor, so a request that failed can have skipped one`,
+      );
+    }
+    // A number past the last page need not be where the next item appears.
+    const isCounted = (options.page ?? options.offset) !== undefined;
+    if (rowCount > 0 || !isCounted) run.state = { ...run.state, place, read, seen };
+    const delivered = await this.#deliver(page, place, wasSeen);
+    return { ...delivered, rowCount, digests, digest, nextPage, read: page.read };
   }
 
   /** The next poll asks for what has changed. An item that returns to an earlier value is a change too. */
@@ -207,20 +250,20 @@ export class Poller {
   }
 
   /** Whether a numbered page may have been the last one, and not full. */
-  #canGrow({ rows, nextPage }: Page): boolean {
+  #canGrow({ rowCount, nextPage }: TakenPage): boolean {
     const { page, total, order } = this.options;
     if (page === undefined || total !== undefined || order === "newest_first") return false;
     return nextPage.kind === "next" && !nextPage.isPromised &&
-      rows.length < (this.#fullRowCount ?? Infinity);
+      rowCount < (this.#fullRowCount ?? Infinity);
   }
 
   /** Delivers the items that a page has got before the next one was started. `state` is behind the page. */
-  async #complete(before: Page, { place, read, seen }: PollState): Promise<void> {
+  async #complete(rowCount: number, { place, read, seen }: PollState): Promise<void> {
     const { run } = this;
     const parse = (it: PageResponse): Work<Page> => this.#parse(it, place, read);
     const page = await this.#reader.read(place, this.#requestFor(place), parse);
     this.#fullRowCount = Math.max(this.#fullRowCount ?? 0, page.rows.length);
-    if (page.rows.length <= before.rows.length) return;
+    if (page.rows.length <= rowCount) return;
     run.state = { ...run.state, place, read, seen };
     await this.#deliver(page, place, await inSlices(this.context, findSeen(seen, page.digests)));
   }

@@ -8,6 +8,7 @@ import {
 } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
 import { describeFields, findItems } from "./page_content.ts";
+import { PageMemory } from "./page_memory.ts";
 import { templatesIn } from "./page_request.ts";
 import { POLL_OPTIONS, type PollOptions } from "./poll_options.ts";
 import { PollRun } from "./poll_run.ts";
@@ -87,7 +88,8 @@ async function poll(
   const latest = context.keep<{ run?: PollRun }>("latest run", () => ({}));
   const run = latest.run = new PollRun(options, context, read, latest.run);
   read.progress?.stayWhile?.(() => !run.isResumable);
-  await new Poller(options, context, run, read.signal).keepPolling();
+  const memory = new PageMemory(read.memory, context.clock);
+  await new Poller(options, context, run, read.signal, memory).keepPolling();
 }
 
 function error(path: string, message: string): Finding {

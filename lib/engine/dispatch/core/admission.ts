@@ -56,7 +56,6 @@ export class Admission<R extends Item> {
         minRecords: isDue ? 0 : gathering.records,
         isOrdered: stages.some(({ isOrdered }) => isOrdered),
         isFirst: this.batchCount === 0,
-        isAhead,
       };
       return { lane, request };
     }

@@ -86,6 +86,11 @@ export class PipelineCore<R extends Item> {
     return this.#admission.recordCount;
   }
 
+  /** What transforms have added to them. */
+  get growthBytes(): number {
+    return this.#growth.bytes;
+  }
+
   get isBlocked(): boolean {
     return this.#lackingSpace.size > 0 || this.#stages.values().some((it) => it.blockage);
   }

@@ -139,8 +139,6 @@ export type TakeRequest = {
   readonly isOrdered: boolean;
   /** A pipeline without batches gets one even if the node has too many. */
   readonly isFirst: boolean;
-  /** The batch exceeds the usual limits of the pipeline, for sinks that run ahead of a blocked stage. */
-  readonly isAhead: boolean;
 };
 
 export type BatchSize = { readonly count: number; readonly bytes: number };
