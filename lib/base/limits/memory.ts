@@ -19,7 +19,9 @@ export const MEMORY_LIMITS = {
   /** How often the budget looks at its line. */
   checkMs: 50,
   /** Time for which the line stands still, after which the measured memory of the holders replaces their claims. */
-  settleMs: 1_000,
+  settleMs: { delivery: 2_000, read: 30_000 },
+  /** An API can drop a response that has waited for so long. */
+  droppedResponseMs: 1_000,
   /** How long a blocked pipeline keeps its memory while others wait. */
   blockedHoldMs: 250,
   /** Time after which it then asks again although no memory is spare; it doubles up to the maximum. */

@@ -1,4 +1,4 @@
-import { type Cancel, MEMORY_LIMITS, type Timers } from "../mod.ts";
+import { type Cancel, MEMORY_LIMITS, type Millis, type Timers } from "../mod.ts";
 
 /** The measured memory of the process. */
 export interface MemoryGauge {
@@ -61,7 +61,7 @@ export class MemoryBudget {
   #lineBytes = 0;
   #smallBytes = 0;
   #waitCount = 0;
-  #stalledMs = 0;
+  readonly #stalledMs: Record<ClaimKind, Millis> = { read: 0, delivery: 0 };
   #cancelCheck: Cancel | undefined;
 
   /** `unstoredBytes`: of the records that sources have read, and that only memory has. */
@@ -209,7 +209,7 @@ export class MemoryBudget {
         }
         account.waits.delete(wait);
         this.#waitCount--;
-        this.#stalledMs = 0;
+        this.#stalledMs[account.kind] = 0;
         this.#resize(account, account.bytes + bytes);
         wait.resolve();
       }
@@ -247,11 +247,17 @@ export class MemoryBudget {
 
   #press(): void {
     for (const { onPressed } of this.#findRunning()) onPressed();
-    if ((this.#stalledMs += MEMORY_LIMITS.checkMs) < MEMORY_LIMITS.settleMs) return;
-    this.#stalledMs = 0;
-    // A rate limit or a slow sink can hold a claim for hours.
-    if (!this.gauge.hasRoom(this.gauge.budgetBytes())) return;
-    for (const account of this.#findRunning()) {
+    const waiting = this.#line.values().filter(({ waits }) => waits.size > 0);
+    for (const kind of new Set(waiting.map((it) => it.kind))) {
+      if ((this.#stalledMs[kind] += MEMORY_LIMITS.checkMs) < MEMORY_LIMITS.settleMs[kind]) continue;
+      this.#stalledMs[kind] = 0;
+      if (this.gauge.hasRoom(this.gauge.budgetBytes())) this.#settle(kind);
+    }
+  }
+
+  /** A rate limit, a slow sink or a pause can hold a claim for hours. */
+  #settle(kind: ClaimKind): void {
+    for (const account of this.#findRunning().filter((it) => it.kind === kind)) {
       this.#lineBytes -= account.bytes - account.settledBytes;
       account.settledBytes = account.bytes;
     }

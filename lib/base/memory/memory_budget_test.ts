@@ -97,9 +97,9 @@ Deno.test("a slow holder is pressed, and keeps others waiting only if memory is 
   await after();
   node.hasRoom = false;
   claim("b").take(50);
-  assert.deepEqual([await after(5_000), [...pressed]], ["", ["slow"]]);
+  assert.deepEqual([await after(60_000), [...pressed]], ["", ["slow"]]);
   node.hasRoom = true;
-  assert.equal(await after(MEMORY_LIMITS.settleMs), "b");
+  assert.equal(await after(MEMORY_LIMITS.settleMs.read), "b");
 });
 
 Deno.test("a wait that is given up lets the next claim pass", async () => {

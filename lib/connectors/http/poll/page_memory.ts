@@ -57,7 +57,7 @@ export class PageMemory {
       const waitedMs = this.clock.monotonic() - since;
       this.#waitedMs += waitedMs;
       this.#waitingSince = undefined;
-      if (waitedMs >= MEMORY_LIMITS.settleMs) this.#awaitedBytes = bytes;
+      if (waitedMs >= MEMORY_LIMITS.droppedResponseMs) this.#awaitedBytes = bytes;
     }
   }
 
