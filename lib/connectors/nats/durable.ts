@@ -6,7 +6,13 @@ import { consumeQueue } from "../../steps/queues/consume_queue.ts";
 import type { Queue, QueueDepth, QueueMessage } from "../../steps/queues/queue.ts";
 import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
 import { type Client, CODES, hasCode, linkTo } from "./client.ts";
-import { type DurableOptions, filtersOf, findMismatch, toConfig } from "./durable_config.ts";
+import {
+  type DurableOptions,
+  filtersOf,
+  findMismatch,
+  inactiveMsOf,
+  toConfig,
+} from "./durable_config.ts";
 import { Gaps } from "./gaps.ts";
 import { toContent } from "./message_record.ts";
 import { deliveryCountOf, pull } from "./pull.ts";
@@ -30,6 +36,7 @@ export function consume(
 class Durable implements Queue<string> {
   readonly name: string;
   readonly ackWaitMs: Millis;
+  readonly idleMs: Millis | undefined;
   readonly #stall: Stall;
 
   private constructor(
@@ -42,6 +49,7 @@ class Durable implements Queue<string> {
     this.name = nameOf(info.stream_name, info.name);
     this.#stall = new Stall(info.stream_name, context.status);
     this.ackWaitMs = millis(info.config.ack_wait ?? ACK_WAIT_NS);
+    this.idleMs = inactiveMsOf(info.config);
   }
 
   static async open(
@@ -63,6 +71,7 @@ class Durable implements Queue<string> {
       ? `${name} has max_deliver ${limit}, so it gives up a message that crashes or failed jobs have returned so often`
       : undefined;
     context.status.report({ kind: "warning", code: "option_doubtful", key: "max_deliver", text });
+    reportExpiry(name, inactiveMsOf(info.config), context);
     return new Durable(client, info, await watchGaps(client, info), context, !existing);
   }
 
@@ -92,7 +101,12 @@ class Durable implements Queue<string> {
     return this.#reply(receipts, "+ACK");
   }
 
+  /** Any ack counts as activity of the consumer, also one for the number 0, which no message has. */
   extend(receipts: readonly string[]): Promise<void> {
+    const { stream_name: stream, name } = this.info;
+    if (receipts.length === 0) {
+      this.client.connection.publish(`$JS.ACK.${stream}.${name}.1.0.0.0.0`, "+WPI");
+    }
     return this.#reply(receipts, "+WPI");
   }
 
@@ -149,6 +163,18 @@ class Durable implements Queue<string> {
 
 function nameOf(stream: string, consumer: string): string {
   return `the consumer ${consumer} of the stream ${stream}`;
+}
+
+function reportExpiry(
+  name: string,
+  inactiveMs: Millis | undefined,
+  { status }: SourceContext,
+): void {
+  const text = inactiveMs === undefined
+    ? undefined
+    : `${name} has inactive_threshold ${inactiveMs / 1_000}s, so the server deletes it if the ` +
+      "source is stopped for longer; remove that from the consumer, and from the stream's consumer_limits";
+  status.report({ kind: "warning", code: "option_doubtful", key: "inactive_threshold", text });
 }
 
 function create(client: Client, options: DurableOptions): Promise<ConsumerInfo> {

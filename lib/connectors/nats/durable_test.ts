@@ -36,4 +36,7 @@ Deno.test("a consumer that could lose messages, or reads others, is refused", ()
   assert.match(check({ ack_policy: "all" }), /can lose messages/);
   assert.match(check({ deliver_subject: "x" }), /push consumer/);
   assert.match(check({ headers_only: true }), /only headers/);
+  assert.match(check({ priority_groups: ["a"], priority_policy: "overflow" }), /priority groups/);
+  assert.equal(check({ inactive_threshold: 1e9 }), "usable");
+  assert.match(check({ inactive_threshold: 999e6 }), /could expire with its backlog/);
 });

@@ -1,4 +1,4 @@
-import { AckPolicy, DeliverPolicy } from "@nats-io/jetstream";
+import { AckPolicy, DeliverPolicy, type StreamInfo } from "@nats-io/jetstream";
 import { nanos } from "@nats-io/transport-node";
 import type { Timers } from "../../base/mod.ts";
 import { type Client, CODES, hasCode } from "./client.ts";
@@ -35,6 +35,7 @@ export class Puller {
     client: Client,
     { stream, subject }: Pick<SourceOptions, "stream" | "subject">,
     start: number | string,
+    { config: { consumer_limits: limits } }: StreamInfo,
   ): Promise<Puller> {
     const { name, config, num_pending } = await client.manager.consumers.add(stream, {
       ...typeof start === "number"
@@ -42,7 +43,8 @@ export class Puller {
         : { deliver_policy: DeliverPolicy.StartTime, opt_start_time: start },
       ...subject !== undefined && { filter_subject: subject },
       ack_policy: AckPolicy.None,
-      inactive_threshold: nanos(INACTIVE_MS),
+      // The server refuses a longer time than the limit of the stream.
+      inactive_threshold: Math.min(nanos(INACTIVE_MS), limits?.inactive_threshold || Infinity),
       mem_storage: true,
       num_replicas: 1,
     });

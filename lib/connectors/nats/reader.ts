@@ -51,7 +51,7 @@ export class StreamReader {
         if (endsWithInput(context.mode)) this.#end = Math.min(this.#end, info.state.last_seq);
         position = position ? await this.#resume(position, info) : await this.#start(info);
         const next = position.after + 1;
-        const puller = await this.#ask((client) => Puller.open(client, options, next));
+        const puller = await this.#ask((client) => Puller.open(client, options, next, info));
         position = await this.#follow(puller, position, info).finally(() => puller.close());
         if (this.#hasEnded) break;
         const reason = puller.failure ?? "the connection or the stream is replaced";
@@ -195,13 +195,13 @@ export class StreamReader {
   }
 
   /** Returns the sequence number after which the messages have this time or a later one. */
-  #findLastBefore(time: string, { state }: StreamInfo): Promise<number> {
+  #findLastBefore(time: string, info: StreamInfo): Promise<number> {
     return this.#ask(async (client) => {
-      const puller = await Puller.open(client, { stream: this.options.stream }, time);
+      const puller = await Puller.open(client, { stream: this.options.stream }, time, info);
       const [first] = await puller.pull(this.context.timers, 1).finally(() => puller.close());
       if (first !== undefined) return first.sequence - 1;
       if (puller.isBroken) throw new Error(`cannot pull from the stream: ${puller.failure}`);
-      return state.last_seq;
+      return info.state.last_seq;
     });
   }
 

@@ -29,15 +29,19 @@ export interface Queue<Receipt> {
   readonly name: string;
   /** The broker delivers a message again that has had no ack for so long. */
   readonly ackWaitMs: Millis;
+  /** The broker can give up a consumer that has not called `extend` for so long. */
+  readonly idleMs?: Millis | undefined;
   /** Whether the broker had no progress for it, so that this connection has created that. */
   readonly isNew: boolean;
   /**
-   * Waits up to `waitMs` for the first message. A broker that sends ahead must not have sent more than `room` messages,
-   * including the returned ones. A call with less room than before can exceed it once. With 0, all of them are returned.
+   * Waits up to `waitMs` for the first message. A broker that sends ahead can exceed `room` by what it has sent before.
+   * A call with 0 does not wait.
    */
   fetch(room: number, waitMs: Millis): Promise<readonly QueueMessage<Receipt>[]>;
+  /** Stops a broker that sends ahead until the next `fetch`, and returns all that it has sent. */
+  drain?(): Promise<readonly QueueMessage<Receipt>[]>;
   acknowledge(receipts: readonly Receipt[]): Promise<void>;
-  /** Restarts the broker's wait for these acks. Throws if they can no longer be given. */
+  /** Restarts the broker's wait for the consumer, and for these acks, which can be none. Throws if they can no longer be given. */
   extend(receipts: readonly Receipt[]): Promise<void>;
   measure(): Promise<QueueDepth>;
   /** Returns these messages to the queue. The broker has all acks when it resolves. */
