@@ -31,6 +31,12 @@ export class Client {
     model.on("unblocked", () => this.blockage = undefined);
   }
 
+  isAtLeast(major: number, minor: number): boolean {
+    const { version } = this.model.connection.serverProperties;
+    const [itsMajor = 0, itsMinor = 0] = String(version).split(".").map(Number);
+    return itsMajor > major || (itsMajor === major && itsMinor >= minor);
+  }
+
   /** Calls `listener` with the reason when the channel has ended. */
   watch(channel: Channel, listener: (error: Error) => void): void {
     let reason: Error | undefined;
@@ -126,6 +132,9 @@ function findRemedy(error: unknown): string | undefined {
   }
   // A queue whose node is down has the same code, and another text.
   if (/NOT_FOUND - no (queue|exchange)/.test(message)) return "create it, or correct its name";
+  if (/RESOURCE_LOCKED - cannot obtain exclusive access/.test(message)) {
+    return "use a queue that is not exclusive to another connection";
+  }
   const isDenied = codeOf(error) === CODES.accessRefused && !/exclusive use/.test(message);
   return isDenied ? "allow that for the user" : undefined;
 }

@@ -27,6 +27,13 @@ const MAX_SECONDS = 1e11;
 /** A later time is in another unit, and no date. */
 const MAX_MS = 1e14;
 
+export type Publish = {
+  readonly position: number;
+  readonly routingKey: string;
+  readonly content: Buffer;
+  readonly options: Options.Publish;
+};
+
 type Content = QueueMessage<unknown>["content"];
 
 /** `onChanged` is called for a header or property that the client has not decoded exactly. */

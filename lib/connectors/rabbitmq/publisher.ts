@@ -1,14 +1,7 @@
-import type { Buffer } from "node:buffer";
-import { isDeepStrictEqual } from "node:util";
-import type { ConfirmChannel, Message, Options } from "amqplib";
+import type { ConfirmChannel, Message } from "amqplib";
 import type { Client } from "./client.ts";
-
-export type Publish = {
-  readonly position: number;
-  readonly routingKey: string;
-  readonly content: Buffer;
-  readonly options: Options.Publish;
-};
+import type { Publish } from "./message.ts";
+import { findReturned } from "./returns.ts";
 
 /** `unroutable`: no queue has taken it. `refused`: a queue has not stored it. */
 export type Outcome = "stored" | "unroutable" | "refused";
@@ -58,11 +51,8 @@ export class Publisher {
     return this.#ended.promise;
   }
 
-  #onReturn({ fields, content, properties }: Message): void {
-    const publish = this.#open.values().find((it) =>
-      it.routingKey === fields.routingKey && it.content.equals(content) &&
-      isDeepStrictEqual({ ...it.options.headers }, { ...properties.headers })
-    );
+  #onReturn(message: Message): void {
+    const publish = findReturned(this.#open, message);
     if (publish === undefined) {
       // Its confirm would count as a delivery.
       this.channel.close().catch(() => {});

@@ -12,7 +12,7 @@ export async function checkQueueKind(client: Client, queue: string): Promise<voi
   if (/inequivalent arg 'durable'/.test(refusal)) refusal = await declare(client, queue, false);
   if (/inequivalent arg 'auto_delete'/.test(refusal)) {
     throw new PermanentError(
-      `the queue ${queue} has auto-delete, so any pause of the source would delete it with its ` +
+      `the queue ${queue} has auto-delete, so any stop of the source would delete it with its ` +
         "messages; use a queue without it",
     );
   }

@@ -17,6 +17,8 @@ The payload becomes the body. Metadata become headers with text values, apart fr
 Headers that the server writes or routes by are left out, such as \`x-death\` and \`CC\`. No message gets an expiration.
 
 - **A message that no queue takes is not delivered.** With a fixed routing key, the stage is blocked until a queue is bound.
+- **An exchange of the type \`x-delayed-message\` takes every message with the metadata \`x-delay\`**, and routes it only later. To learn the type,
+  the sink declares the exchange once, which the server logs as an error. Without the permission \`configure\`, such a message becomes a dead letter.
 - **A full queue with \`reject-publish\` blocks the stage.** Later messages of the batch that still fit then pass the refused ones.
   Other queues of the exchange get the refused messages twice, and the first of them with each retry.
 - **A memory or disk alarm blocks the stage**, which then continues without a repeat.

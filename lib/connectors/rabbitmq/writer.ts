@@ -9,9 +9,11 @@ import type { ServerLink } from "../../steps/servers/server_link.ts";
 import { DONE, rejected, type SinkContext, type Step, type StepResult } from "../../steps/step.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import { type Client, codeOf, CODES, linkTo } from "./client.ts";
-import { checkLength, toPublishOptions } from "./message.ts";
+import { type ExchangeKind, findExchangeKind } from "./exchange_kind.ts";
+import { checkLength, type Publish, toPublishOptions } from "./message.ts";
 import { PART_OF_KEY, type SinkOptions } from "./options.ts";
-import { type Outcome, type Publish, Publisher } from "./publisher.ts";
+import { type Outcome, Publisher } from "./publisher.ts";
+import { hasDelay } from "./returns.ts";
 
 /** No server is taken to have a lower `max_message_size`. */
 const SAFE_BYTES = 4_096;
@@ -25,6 +27,7 @@ export class RabbitSink implements Step {
   #safeBytes = SAFE_BYTES;
   /** While one queue of an exchange refuses, each retry repeats its messages in the others. So a retry begins with one. */
   readonly #queues: { isRefusing: boolean };
+  #exchangeKind: ExchangeKind | undefined;
 
   constructor(private readonly options: SinkOptions, private readonly context: SinkContext) {
     this.#link = linkTo(options, context);
@@ -65,15 +68,20 @@ export class RabbitSink implements Step {
   }
 
   async #send(publishes: readonly Publish[], answers: Answers, signal: AbortSignal): Promise<void> {
+    const { exchange } = this.options;
+    if (exchange !== undefined && this.#exchangeKind === undefined && publishes.some(hasDelay)) {
+      this.#exchangeKind = await this.#link.call(signal, (it) => findExchangeKind(it, exchange));
+    }
     const publisher = await this.#link.call(signal, (client) => this.#takePublisher(client));
     let refusedCount = 0;
-    const onOutcome = ({ position, routingKey, content }: Publish, outcome: Outcome): void => {
+    const onOutcome = (publish: Publish, outcome: Outcome): void => {
+      const { position, content } = publish;
       // Another queue of the exchange can have stored a refused message.
-      if (outcome !== "refused" || this.options.exchange === undefined) answers.openCount--;
+      if (outcome !== "refused" || exchange === undefined) answers.openCount--;
       this.#safeBytes = Math.max(this.#safeBytes, content.length);
       if (outcome === "stored") answers.results[position] = DONE;
       else if (outcome === "refused") refusedCount++;
-      else answers.refuseTarget(position, this.#describeUnroutable(routingKey));
+      else this.#onReturned(publish, answers);
     };
     answers.openCount = publishes.length;
     await this.#waitForConfirms(publisher.client, publisher.send(publishes, onOutcome), signal);
@@ -88,6 +96,22 @@ export class RabbitSink implements Step {
         "a queue refuses messages, as when it has reached its length limit",
       ),
     );
+  }
+
+  #onReturned(publish: Publish, answers: Answers): void {
+    const { position, routingKey } = publish;
+    const kind = hasDelay(publish) ? this.#exchangeKind : "plain";
+    if (kind === "delayed") answers.results[position] = DONE;
+    else if (kind !== "unknown") {
+      answers.refuseTarget(position, this.#describeUnroutable(routingKey));
+    } else {
+      // A delayed-message exchange would store the message again with each retry.
+      answers.results[position] = rejected(
+        `outcome unknown: the exchange ${this.options.exchange} has returned a message with x-delay, ` +
+          "as a delayed-message exchange does with those that it stores; give the user the " +
+          "permission configure for it, with which the sink learns its type",
+      );
+    }
   }
 
   async #takePublisher(client: Client): Promise<Publisher> {

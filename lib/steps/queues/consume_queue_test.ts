@@ -6,7 +6,7 @@ import { ServerLink } from "../servers/server_link.ts";
 import { StageNotices } from "../stage_notices.ts";
 import { type FullContext, ON_NODE, type PartitionRead, PermanentError } from "../step.ts";
 import { consumeQueue } from "./consume_queue.ts";
-import type { Queue } from "./queue.ts";
+import type { Queue, QueueMessage } from "./queue.ts";
 
 /** A broker with the messages 1 to `count`, which notes every call. */
 function createQueue(count: number, { hasIds = true, bytes = 1 } = {}) {
@@ -57,6 +57,7 @@ function consume(
 
 Deno.test("a node fetches what fits, and acknowledges it after the push", async () => {
   const { queue, calls } = createQueue(9);
+  queue.drain = () => Promise.resolve(calls.push("drain")).then(() => []);
   const stop = new AbortController();
   let room = 2;
   const push = ({ length }: { length: number }) => {
@@ -70,7 +71,7 @@ Deno.test("a node fetches what fits, and acknowledges it after the push", async 
     waitForRoom: () => Promise.resolve(stop.abort()),
   };
   await consume(queue, { push, intake, signal: stop.signal }, testContext({ mode: ON_NODE }));
-  assert.deepEqual(calls, ["fetch 2", "push 2", "ack 1,2", "fetch 0", "fetch 0", "close "]);
+  assert.deepEqual(calls, ["fetch 2", "push 2", "ack 1,2", "fetch 0", "drain", "close "]);
 });
 
 Deno.test("messages that cannot be stored keep their keys, are extended, and are returned at the stop", async () => {
@@ -191,17 +192,18 @@ Deno.test("a job takes its whole backlog, also if messages are on their way afte
   const { queue, add } = createQueue(3_000);
   const { fetch } = queue;
   let fetchCount = 0;
-  let sentAhead: Awaited<ReturnType<typeof fetch>> = [];
+  let sentAhead: QueueMessage<number>[] = [];
   queue.fetch = async (room, waitMs) => {
     add(1);
     if (++fetchCount === 1) {
-      sentAhead = await fetch(1_000, waitMs);
+      sentAhead = [...await fetch(1_000, waitMs)];
       return [];
     }
     const messages = sentAhead.length > 0 ? sentAhead : await fetch(Math.min(room, 100), waitMs);
     sentAhead = [];
     return messages;
   };
+  queue.drain = () => Promise.resolve(sentAhead.splice(0));
   let offset = 0n;
   let pushedCount = 0;
   const push: PartitionRead["push"] = (records) => {

@@ -38,7 +38,16 @@ export class Consumer<Receipt> {
   async fetch(room: number, waitMs: Millis): Promise<QueueMessage<Receipt>[][]> {
     this.throwIfFailed();
     const count = Math.min(room, this.#fetchCount);
-    const messages = await this.#call(() => this.queue.fetch(count, waitMs));
+    return this.#holdInParts(await this.#call(() => this.queue.fetch(count, waitMs)));
+  }
+
+  /** See `Queue.drain` and `fetch`. */
+  async drain(): Promise<QueueMessage<Receipt>[][]> {
+    this.throwIfFailed();
+    return this.#holdInParts(await this.#call(async () => await this.queue.drain?.() ?? []));
+  }
+
+  #holdInParts(messages: readonly QueueMessage<Receipt>[]): QueueMessage<Receipt>[][] {
     const parts: QueueMessage<Receipt>[][] = [];
     let totalBytes = 0;
     let partBytes = Infinity;
@@ -91,11 +100,14 @@ export class Consumer<Receipt> {
   }
 
   #scheduleExtension(): void {
-    const intervalMs = Math.min(this.queue.ackWaitMs / 3, MAX_EXTENSION_MS);
+    const { ackWaitMs, idleMs } = this.queue;
+    const intervalMs = Math.min(ackWaitMs / 3, (idleMs ?? Infinity) / 3, MAX_EXTENSION_MS);
     this.#cancelExtension = this.context.timers.after(intervalMs, async () => {
       const held = [...this.#held];
       try {
-        if (held.length > 0) await this.#call(() => this.queue.extend(held));
+        if (held.length > 0 || idleMs !== undefined) {
+          await this.#call(() => this.queue.extend(held));
+        }
         if (this.#cancelExtension !== undefined) this.#scheduleExtension();
       } catch (error) {
         this.#failure = { error };

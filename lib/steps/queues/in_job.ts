@@ -18,6 +18,9 @@ const HELD_BY_OTHERS = "other consumers have them, or have had them until recent
 /** A message that is pushed, and has no ack. */
 type Open<Receipt> = { readonly sequence: bigint; receipt: Receipt };
 
+/** The messages that the job has not got. See `QueueDepth`. */
+type Rest = { readonly leftCount: number; readonly isAtLimit: boolean };
+
 /** Acknowledges messages once they are finished, and ends when it has caught up. The job stores none of them. */
 export class JobConsumption<Receipt> {
   /** In the order of their numbers. The key is the id, or else the number. Those with an id outlive a connection. */
@@ -45,16 +48,8 @@ export class JobConsumption<Receipt> {
     const { signal } = this.read;
     try {
       await this.#measure();
-      while (!signal.aborted) {
-        const hasFetched = await this.#pass(Infinity);
-        await this.#acknowledgeCommitted();
-        if (await this.#hasCaughtUp()) {
-          await this.#pass(0);
-          break;
-        }
-        // The messages that a slow broker has sent ahead come first, since a measurement misses them.
-        if (!hasFetched && !await this.#pass(0) && await this.#isAtEnd()) break;
-      }
+      while (!signal.aborted && await this.#passNext());
+      if (!signal.aborted) await this.#pass(await this.consumer.drain());
       while (!signal.aborted && this.consumer.heldCount > 0 && await this.#waitForAck());
     } catch (error) {
       if (!signal.aborted) {
@@ -68,10 +63,26 @@ export class JobConsumption<Receipt> {
     else this.job.atEnd(pipelineId, stageId, () => this.#end());
   }
 
+  /** Returns whether the job has to fetch again. */
+  async #passNext(): Promise<boolean> {
+    const { consumer } = this;
+    const hasFetched = await this.#pass(await consumer.fetch(Infinity, WAIT_MS));
+    await this.#acknowledgeCommitted();
+    if (await this.#hasCaughtUp()) return false;
+    if (hasFetched) return true;
+    if (consumer.queue.drain !== undefined) {
+      // A drain gives up the place at the broker, so it waits for the end of the backlog.
+      const { readyCount, isAtLimit } = await consumer.measure();
+      if (readyCount > 0) return !await this.#isAtEnd({ leftCount: readyCount, isAtLimit });
+      // The messages that a slow broker has sent ahead come first, since a measurement misses them.
+      if (await this.#pass(await consumer.drain())) return true;
+    }
+    return !await this.#isAtEnd(await this.#measure());
+  }
+
   /** Returns whether there was any message. */
-  async #pass(room: number): Promise<boolean> {
+  async #pass(parts: readonly QueueMessage<Receipt>[][]): Promise<boolean> {
     const { consumer, context: { clock, status } } = this;
-    const parts = await consumer.fetch(room, WAIT_MS);
     // Without a connection, the rest could not be returned. So it is pushed, and the next ack throws.
     let isConnected = true;
     for (const part of parts) {
@@ -138,7 +149,7 @@ export class JobConsumption<Receipt> {
   }
 
   /** Call it only while the broker has sent no message ahead, since it does not count those. */
-  async #measure(): Promise<{ readonly leftCount: number; readonly isAtLimit: boolean }> {
+  async #measure(): Promise<Rest> {
     const { readyCount, pendingCount, isAtLimit } = await this.consumer.measure();
     const leftCount = readyCount + Math.max(0, pendingCount - this.consumer.heldCount);
     this.#dueCount = Math.min(this.#dueCount, leftCount);
@@ -156,9 +167,8 @@ export class JobConsumption<Receipt> {
     return true;
   }
 
-  async #isAtEnd(): Promise<boolean> {
+  async #isAtEnd({ leftCount, isAtLimit }: Rest): Promise<boolean> {
     const { consumer, context: { clock } } = this;
-    const { leftCount, isAtLimit } = await this.#measure();
     if (leftCount === 0) return true;
     if (isAtLimit && consumer.heldCount > 0) {
       if (await this.#waitForAck()) return false;

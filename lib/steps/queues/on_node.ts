@@ -39,21 +39,21 @@ export class NodeConsumption<Receipt> {
     try {
       while (!signal.aborted) {
         const room = intake?.findRoom() ?? Infinity;
-        await this.#pass(room);
+        await this.#pass(await this.consumer.fetch(room, WAIT_MS));
         await this.#showLag();
         if (room === 0) await intake?.waitForRoom();
       }
-      await this.#pass(0);
+      await this.#pass(await this.consumer.drain());
     } finally {
       this.context.status.report({ kind: "wait", key: "push", text: undefined });
       await this.consumer.close();
     }
   }
 
-  async #pass(room: number): Promise<void> {
+  async #pass(parts: readonly QueueMessage<Receipt>[][]): Promise<void> {
     const { consumer, context: { status } } = this;
     const { name } = consumer.queue;
-    for (const part of await consumer.fetch(room, WAIT_MS)) {
+    for (const part of parts) {
       const duplicateCount = await this.#push(part.map((it) => this.#toRecord(it)));
       const unknown = part.filter(({ id, isRedelivered }) => isRedelivered && id === undefined);
       reportPossibleRepeats(status, name, unknown.length);

@@ -11,6 +11,10 @@ import { until } from "../../support/until.ts";
 /** For a test that waits until a broker gives up on an ack. RabbitMQ gets twice as long, since nothing extends its wait. */
 export const ACK_WAIT_MS = 3_000;
 
+/** With the second, the server adds the header `x-routed-by` to each message, also to one that it returns. */
+const RABBIT_SETTINGS = `max_message_size = 10000000
+message_interceptors.incoming.set_header_routing_node.overwrite = true`;
+
 export type WorkQueue = {
   /** The name of its pipeline. */
   readonly name: string;
@@ -33,7 +37,7 @@ export async function startBrokers(stack: AsyncDisposableStack): Promise<Brokers
   const [nats, redis, rabbit] = await Promise.all([
     started(TestNats.start("max_payload: 16MB")),
     started(TestRedis.start({ appendonly: "yes" })),
-    started(TestRabbit.start("max_message_size = 10000000")),
+    started(TestRabbit.start(RABBIT_SETTINGS)),
   ]);
   return { nats, redis, rabbit };
 }
@@ -116,8 +120,8 @@ export async function expectLeft(
 }
 
 export function toManifest(
-  queues: readonly WorkQueue[],
-  specOf: (it: WorkQueue) => object,
+  queues: readonly Pick<WorkQueue, "name" | "source">[],
+  specOf: (it: Pick<WorkQueue, "name">) => object,
 ): string {
   return queues.map((it) =>
     JSON.stringify({

@@ -147,7 +147,7 @@ export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>
       ...properties,
       deliveryMode: 2,
       timestamp: 1_700_000_000,
-      headers: { n: "7", list: '[true,{"a":"ä"}]', bytes: "/w==" },
+      headers: { n: "7", list: '[true,{"a":"ä"}]', bytes: "/w==", "x-routed-by": "test@localhost" },
     });
   },
 
@@ -189,6 +189,16 @@ export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>
     );
   },
 
+  async "rabbitmq: a plain exchange does not deliver a returned message with x-delay"({ rabbit }) {
+    const channel = await rabbit.channel();
+    await channel.assertExchange("undelayed", "topic");
+    await channel.bindQueue(await rabbit.createQueue(), "undelayed", "a");
+    const metadata = { "x-delay": "1000", "x-routed-by": "another server" };
+    const records = ["a", "b"].map((key) => record({ key }, { metadata }));
+    const options = { url: rabbit.url, exchange: "undelayed", routingKey: "${record.json.key}" };
+    assertEachMatches(await writeOnce("rabbitmq", options, records), [/done/, /^no queue takes/]);
+  },
+
   async "rabbitmq: a full queue blocks the sink"({ rabbit }) {
     const queue = await rabbit.createQueue("classic", {
       "x-max-length": 1,
@@ -223,17 +233,19 @@ export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>
     assert.equal(await rabbit.count(other), 4);
   },
 
-  async "rabbitmq: a queue with auto-delete, or a stream, is refused and keeps its messages"(
+  async "rabbitmq: an exclusive queue, one with auto-delete, or a stream, is refused and keeps its messages"(
     { rabbit },
   ) {
     const channel = await rabbit.channel();
     await channel.assertQueue("automatic", { autoDelete: true });
     await channel.assertQueue("stream", { arguments: { "x-queue-type": "stream" } });
+    await channel.assertQueue("exclusive", { exclusive: true });
     await rabbit.add("automatic", ["a"]);
     for (
       const [queue, error] of Object.entries({
         automatic: /has auto-delete/,
         stream: /is a stream/,
+        exclusive: /use a queue that is not exclusive/,
       })
     ) {
       const { run } = startSource("rabbitmq", { url: rabbit.url, queue });

@@ -1,5 +1,5 @@
 import { startBrokers } from "./brokers.ts";
-import { checkAlarm, checkLateRepeat, checkSlowJob } from "./long_cases.ts";
+import { checkAlarm, checkDelayedExchange, checkLateRepeat, checkSlowJob } from "./long_cases.ts";
 import { checkFailedJob, checkJobOverRestart, checkKilledJob, checkTrials } from "./in_jobs.ts";
 import { checkBrokerRestart, checkLostNode, checkMoves } from "./on_nodes.ts";
 
@@ -15,6 +15,7 @@ Deno.test("work queues survive the faults of nodes, jobs and brokers", async (t)
   await t.step("the next job gets the messages of a killed one", () => checkKilledJob(brokers));
   await t.step("test takes no message", () => checkTrials(brokers));
   await t.step("a late repeat is recognized", () => checkLateRepeat());
+  await t.step("a delayed message is delivered", () => checkDelayedExchange(brokers));
   await t.step("a memory alarm of RabbitMQ repeats nothing", () => checkAlarm(brokers));
   await t.step(
     "a job knows its messages after a restart of their broker",

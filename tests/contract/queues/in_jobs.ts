@@ -166,6 +166,40 @@ export async function checkSteadyProducer(brokers: Brokers): Promise<void> {
   await expectLeft(queues, () => 0);
 }
 
+/** One queue has a reserve, and the other job holds all its messages until its end. */
+export async function checkSingleActiveJob({ rabbit }: Brokers): Promise<void> {
+  await using folder = await jobFolder();
+  await using receiver = new Receiver();
+  const settings = { "x-single-active-consumer": true };
+  const shared = await rabbit.createQueue("quorum", settings);
+  const alone = await rabbit.createQueue("classic", settings);
+  const payloads = range(1, 300).map((n) => `{"n":${n}}`);
+  for (const queue of [shared, alone]) await rabbit.add(queue, payloads);
+  const toQueue = (name: string) => ({
+    name,
+    source: { rabbitmq: { url: rabbit.url, queue: name } },
+  });
+  await writeJob(
+    folder.path,
+    [shared, alone].map(toQueue),
+    ({ name }) =>
+      name === shared
+        ? { maxBufferedRecords: 10, sink: { http: { url: receiver.url(name), batch: "json" } } }
+        : { sink: { file: { path: "out.jsonl", requireEmpty: true } } },
+  );
+  const job = once(folder.path);
+  const channel = await rabbit.channel();
+  await until("the job", async () => (await channel.checkQueue(shared)).consumerCount || undefined);
+  let reserveCount = 0;
+  await channel.consume(shared, () => reserveCount++, { noAck: true });
+  receiver.status = 200;
+  const { code, err } = await job;
+  assert.equal(code, 0, err);
+  assert.doesNotMatch(err, /twice|remain in/);
+  assert.deepEqual([receiver.numbers(shared), reserveCount], [range(1, 300), 0]);
+  assert.deepEqual((await read(folder.path, "out.jsonl")).trim().split("\n"), payloads);
+}
+
 export async function checkTrials(brokers: Brokers): Promise<void> {
   await using folder = await jobFolder({ "sample.jsonl": '{"n":1}\n' });
   const queues = await createQueues(brokers);

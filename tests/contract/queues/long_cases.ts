@@ -4,10 +4,12 @@ import assert from "node:assert/strict";
 import { AckPolicy } from "@nats-io/jetstream";
 import { nanos } from "@nats-io/transport-node";
 import { RECORD_LIMITS, STEP_LIMITS } from "../../../lib/base/mod.ts";
+import { record } from "../../../lib/steps/fixtures_test.ts";
 import { Receiver } from "../../cluster/webhooks.ts";
 import { jobFolder, once, rows, writeManifest } from "../../support/jobs.ts";
 import { PostingNode } from "../../support/posting_node.ts";
 import { TestNats } from "../../support/servers/nats.ts";
+import { writeOnce } from "../../support/servers/stream_job.ts";
 import { sleep, until } from "../../support/until.ts";
 import type { Brokers } from "./brokers.ts";
 
@@ -57,6 +59,22 @@ export async function checkSlowJob({ rabbit }: Brokers): Promise<void> {
   assert.equal(code, 1);
   assert.match(err, /timed out.*lower maxBufferedRecords/);
   assert.equal(await rabbit.count(queue), 1);
+}
+
+/** The plugin is not packaged. Its stand-in is a direct exchange without bindings, which also returns each message. */
+export async function checkDelayedExchange({ rabbit }: Brokers): Promise<void> {
+  const type = `exchange, <<"x-delayed-message">>, rabbit_exchange_type_direct`;
+  await rabbit.control("eval", `rabbit_registry:register(${type}).`);
+  await (await rabbit.channel()).assertExchange("later", "x-delayed-message");
+  await rabbit.control("add_user", "writer", "writer");
+  await rabbit.control("set_permissions", "writer", "^$", ".*", "^$");
+  const options = { url: rabbit.url, exchange: "later" };
+  const records = [record("a", { metadata: { "x-delay": "5000" } })];
+  assert.deepEqual(await writeOnce("rabbitmq", options, records), ["done"]);
+  await assert.rejects(writeOnce("rabbitmq", options, [record("b")]), /no queue takes/);
+  const login = { username: "writer", password: "writer" };
+  const [result] = await writeOnce("rabbitmq", { ...options, ...login }, records);
+  assert.match(result!, /^outcome unknown: .* permission configure/);
 }
 
 export async function checkAlarm({ rabbit }: Brokers): Promise<void> {

@@ -103,7 +103,10 @@ export function checkOutageStopAndKill(brokers: Brokers): Promise<void> {
     await sleep(2.5 * ACK_WAIT_MS);
     for (const queue of queues) {
       const { ledger } = await pipelineWhen(node, queue.name, () => true);
-      assert.deepEqual([ledger.accepted, await queue.countLeft()], [BUFFERED, 2_000 - BUFFERED]);
+      assert.equal(ledger.accepted, BUFFERED, queue.name);
+      // RabbitMQ does not count the messages of the prefetch.
+      const heldCount = 2_000 - BUFFERED - await queue.countLeft();
+      assert(heldCount >= 0 && heldCount <= (queue.hasIds ? 0 : BUFFERED / 2), `${heldCount} held`);
     }
 
     receiver.status = 200;
