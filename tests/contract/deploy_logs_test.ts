@@ -26,6 +26,16 @@ Deno.test("the DaemonSet matches the published schema", () => {
   new DaemonSet(daemonSet).validate();
 });
 
+Deno.test("the DaemonSet can follow the links that Docker leaves in /var/log/pods", () => {
+  const { spec } = new DaemonSet(parseManifests(read("daemonset.yaml"))[1]);
+  const { env = [], volumeMounts = [] } = spec?.template.spec?.containers[0] ?? {};
+  const folders = env.find(({ name }) => name === "CONVEYOR_STEPS__PATHS")?.value?.split(",");
+  assert.deepEqual(folders, ["/var/log/pods", "/var/lib/docker/containers"]);
+  for (const folder of folders) {
+    assert.equal(volumeMounts.find(({ mountPath }) => mountPath === folder)?.readOnly, true);
+  }
+});
+
 Deno.test("the collectors run this version of the image", () => {
   for (const name of ["compose.yaml", "daemonset.yaml", "kustomization.yaml"]) {
     const [, version] = /(?:conveyor-etl-router:|newTag: )([\w.-]+)/.exec(read(name)) ?? [];

@@ -42,7 +42,7 @@ spec:
           env:
             - name: LOG_HOST
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
-            - { name: CONVEYOR_STEPS__PATHS, value: /var/log/pods }
+            - { name: CONVEYOR_STEPS__PATHS, value: "/var/log/pods,/var/lib/docker/containers" }
             # The node has no authentication, so other pods must not reach it.
             - { name: CONVEYOR_NODE__LISTEN_ADDR, value: "127.0.0.1:50051" }
             - { name: CONVEYOR_NODE__RAFT_ADDR, value: "127.0.0.1:50052" }
@@ -66,11 +66,15 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: logs, mountPath: /var/log/pods, readOnly: true }
+            - { name: docker-logs, mountPath: /var/lib/docker/containers, readOnly: true }
             - { name: pipelines, mountPath: /pipelines, readOnly: true }
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: logs, hostPath: { path: /var/log/pods, type: Directory } }
+        # With Docker as the runtime, the logs of pods are links into this folder. Otherwise it stays empty.
+        - name: docker-logs
+          hostPath: { path: /var/lib/docker/containers, type: DirectoryOrCreate }
         - { name: pipelines, configMap: { name: pipelines } }
         # Offsets and waiting records must outlast the pod.
         - { name: data, hostPath: { path: /var/lib/conveyor-logs, type: DirectoryOrCreate } }

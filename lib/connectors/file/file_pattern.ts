@@ -11,6 +11,7 @@ import {
   PermanentError,
   type StepContext,
 } from "../../steps/step.ts";
+import { DanglingLinks } from "./dangling_links.ts";
 import { excluding, excludingFolders } from "./exclusions.ts";
 import { FolderListings, isDenied } from "./folder_listings.ts";
 import { LinkedFiles } from "./linked_files.ts";
@@ -68,6 +69,9 @@ export class FilePattern {
   readonly #linked: LinkedFiles | undefined;
   /** The matches that are symbolic links. */
   readonly #links = new Set<string>();
+  /** The matching links that lead to no file. */
+  readonly #otherLinks = new Set<string>();
+  readonly #dangling: DanglingLinks;
   /** The files and folders that the pattern misses only by letter case or Unicode form. */
   readonly #nearMisses = new Set<string>();
   readonly #lock = new Semaphore(1);
@@ -87,6 +91,7 @@ export class FilePattern {
     this.#isExcludedFolder = excludingFolders(exclude);
     this.#readsLogs = follow === true;
     this.#linked = follow ? undefined : new LinkedFiles();
+    this.#dangling = new DanglingLinks(context);
     this.#folders = new FolderListings(clock, (folder) => files.resolve(folder, "list"));
   }
 
@@ -95,13 +100,16 @@ export class FilePattern {
     return this.#lock.run(async () => {
       const before = this.#files;
       this.#files = undefined;
-      if (!await this.#folders.dropChanged() && before !== undefined) return this.#files = before;
+      const hasChanged = await this.#folders.dropChanged() || await this.#dangling.hasNewTarget();
+      if (!hasChanged && before !== undefined) return this.#files = before;
       const found = new Set<string>();
       this.#links.clear();
+      this.#otherLinks.clear();
       this.#nearMisses.clear();
       await this.#folders.keepListed(() => this.#walkAll(found));
       const files = sortByName([...found].filter((path) => !this.#isExcluded(path)), String);
       await this.#checkLinks(files);
+      await this.#dangling.update([...this.#otherLinks].sort());
       return this.#files = files;
     });
   }
@@ -258,9 +266,10 @@ export class FilePattern {
     if (isFile || (isSymlink && await isLinkToFile(path))) {
       found.add(path);
       if (isSymlink) this.#links.add(path);
-    } else if (isSymlink && !this.#isExcluded(path) && await isDenied(path)) {
-      // The link leads into a closed folder. Its failed listing is reported, and is tried again.
-      await this.#folders.list(path);
+    } else if (isSymlink && !this.#isExcluded(path)) {
+      // If the link leads into a closed folder, its failed listing is reported, and is tried again.
+      if (await isDenied(path)) await this.#folders.list(path);
+      else this.#otherLinks.add(path);
     }
   }
 }

@@ -42,14 +42,21 @@ Deno.test("the collectors store each trace and each line of JSON as one document
   };
   await ask("PUT", "_index_template/containers", shipped("index-template.json"));
   const lines = MESSAGES.join("\n").split("\n");
-  for (const runtime of ["docker", "kubernetes"]) {
+  for (const runtime of ["docker", "kubernetes", "dockerd"]) {
     await t.step(runtime, async () => {
       await using folder = await jobFolder({
         "log/pods/shop_web_1/app/0.log": lines.map((it) => `${LOG_TIME} stdout F ${it}\n`).join(""),
       });
       const entries = lines.flatMap((it) => dockerEntries(it));
       await addContainer(`${folder.path}/lib/docker/containers`, "ab", entries);
-      const pipeline = shipped(`pipelines/${runtime}.yaml`).replaceAll("/var/", `${folder.path}/`);
+      if (runtime === "dockerd") {
+        // Kubernetes on Docker has only links.
+        const link = `${folder.path}/log/pods/shop_web_1/app/0.log`;
+        await Deno.remove(link);
+        await Deno.symlink(`${folder.path}/lib/docker/containers/ab/ab-json.log`, link);
+      }
+      const name = runtime === "docker" ? runtime : "kubernetes";
+      const pipeline = shipped(`pipelines/${name}.yaml`).replaceAll("/var/", `${folder.path}/`);
       const path = `${folder.path}/job.yaml`;
       await Deno.writeTextFile(path, `${pipeline}---\n${shipped("pipelines/opensearch.yaml")}`);
       const env = [

@@ -13,6 +13,8 @@ spec:
   steps:
     - set:
         host: { env: LOG_HOST }
+        # Only Docker gives labels. OpenSearch reads a dot in a field's name as nesting, and would refuse some.
+        container.labels: record.json.container.?labels.orValue({}).transformList(name, value, name + "=" + value)
         # OpenSearch refuses a document in which a value of `fields` has 32 KiB or more.
         fields: >-
           record.json.message.startsWith("{") && size(bytes(record.json.message)) < 32000
