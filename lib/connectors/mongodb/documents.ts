@@ -26,7 +26,7 @@ import {
 import type { ValueCounts } from "../../steps/value_counts.ts";
 import { refuseArrayBounds } from "../../steps/literals.ts";
 import { shortValue } from "../../steps/short_value.ts";
-import { isWrapperName, NOT_FINITE, unwrap } from "./extended_json.ts";
+import { findWrapper, NOT_FINITE, unwrap } from "./extended_json.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 
 export type Fields = Map<string, unknown>;
@@ -111,12 +111,12 @@ export class Documents {
 
   #fromObject(json: string, type: FieldType | undefined, depth: number): unknown {
     const members = membersOf(json) ?? [];
-    const wrapper = members.find(({ key }) => isWrapperName(key));
+    const wrapper = findWrapper(members);
     if (wrapper === undefined) {
       const fields = type?.kind === "object" ? type.fields : undefined;
       return this.#fromMembers(members, fields, depth + 1);
     }
-    const result = unwrap(wrapper.key, json, (text) => this.#toDate(text));
+    const result = unwrap(wrapper, json, (text) => this.#toDate(text));
     if ("value" in result) return result.value;
     throw this.#refuse(`has the invalid Extended JSON ${shortValue(json)}: ${result.error}`);
   }

@@ -35,6 +35,8 @@ const SUBTYPE = /^[\da-f]{1,2}$/i;
 const NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/i;
 export const NOT_FINITE = /^(NaN|-?Infinity)$/;
 
+const MAX_LONG = 2n ** 63n - 1n;
+
 /** The server decodes this subtype, and fails the whole command for an invalid one. */
 const COMPRESSED_COLUMN = 7;
 
@@ -46,7 +48,8 @@ const DEPRECATED: Wrapper = {
 const WRAPPERS: ReadonlyMap<string, Wrapper> = new Map(Object.entries<Wrapper>({
   $oid: { rule: "a string of 24 hex digits", read: readObjectId },
   $date: {
-    rule: "a time such as 2026-03-01T00:00:00Z, or milliseconds since 1970",
+    rule:
+      "a time such as 2026-03-01T00:00:00Z, or milliseconds since 1970 that a double holds exactly",
     read: readDate,
   },
   $numberInt: { rule: "an integer of 32 bits", read: (json) => readInteger(json, 32, true) },
@@ -65,13 +68,35 @@ const WRAPPERS: ReadonlyMap<string, Wrapper> = new Map(Object.entries<Wrapper>({
   $dbPointer: DEPRECATED,
 }));
 
-export function isWrapperName(name: string): boolean {
-  return name[0] === "$" && WRAPPERS.has(name);
+/** A date of BSON has 64 bits, far more than one of JavaScript. The driver writes what `getTime` returns. */
+class DistantDate extends Date {
+  constructor(private readonly ms: number) {
+    super(0);
+  }
+
+  override getTime(): number {
+    return this.ms;
+  }
+}
+
+type Member = NonNullable<ReturnType<typeof membersOf>>[number];
+
+/** Returns the name of the wrapper among the fields of an object. */
+export function findWrapper(members: readonly Member[]): string | undefined {
+  const found = members.find(({ key }) => key[0] === "$" && WRAPPERS.has(key));
+  return found?.key ?? (isOldRegExp(members) ? "$regularExpression" : undefined);
+}
+
+/** Version 1 of Extended JSON has exactly these two strings. Any other object with `$regex` is a stored query. */
+function isOldRegExp(members: readonly Member[]): boolean {
+  const hasString = (name: string): boolean =>
+    members.some(({ key, text, valueAt }) => key === name && text[valueAt] === '"');
+  return members.length === 2 && hasString("$regex") && hasString("$options");
 }
 
 /** Returns the value of an object that has the wrapper `name` among its fields. */
 export function unwrap(name: string, object: string, parseDate: DateParser): Unwrapped {
-  const fields = withCurrentBinary(fieldsOf(object));
+  const fields = withCurrentRegExp(withCurrentBinary(fieldsOf(object)));
   if (fields.size > 1) return { error: `${name} must be the only field of its object` };
   const { rule, read } = WRAPPERS.get(name) as Wrapper;
   try {
@@ -89,6 +114,13 @@ function withCurrentBinary(fields: JsonFields): JsonFields {
   const subType = fields.get("$type");
   if (base64 === undefined || subType === undefined || fields.size > 2) return fields;
   return new Map([["$binary", `{"base64":${base64},"subType":${subType}}`]]);
+}
+
+function withCurrentRegExp(fields: JsonFields): JsonFields {
+  const pattern = fields.get("$regex");
+  const options = fields.get("$options");
+  if (pattern === undefined || options === undefined || fields.size > 2) return fields;
+  return new Map([["$regularExpression", `{"pattern":${pattern},"options":${options}}`]]);
 }
 
 function fieldsOf(json: string): JsonFields {
@@ -118,8 +150,13 @@ function readObjectId(json: string): ObjectId | undefined {
 function readDate(json: string, parseDate: DateParser): Date | undefined {
   if (json[0] === '"') return fromString(json, parseDate);
   const [ms = json] = valuesOf(json, ["$numberLong"]);
-  const date = new Date(Number(readLong(ms)));
-  return Number.isNaN(date.getTime()) ? undefined : date;
+  const exact = readLong(ms);
+  if (exact === undefined) return undefined;
+  const date = new Date(Number(exact));
+  if (!Number.isNaN(date.getTime())) return date;
+  // The driver takes a double, and writes 2^63 as the largest value.
+  const isKept = BigInt(Number(exact)) === exact || exact === MAX_LONG;
+  return isKept ? new DistantDate(Number(exact)) : undefined;
 }
 
 /** Extended JSON has numbers in strings. A bare one is read too, since an expression gives that. */

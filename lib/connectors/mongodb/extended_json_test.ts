@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { BSON } from "mongodb";
 import { ValueCounts } from "../../steps/value_counts.ts";
 import { Documents } from "./documents.ts";
@@ -22,11 +23,23 @@ Deno.test("relaxed, older and computed wrappers give the canonical types", () =>
     ['{ "$date" : 1500 }', date],
     ['{"$uuid":"00000000-0000-0000-0000-000000000000"}', binary],
     ['{"$binary":"AAAAAAAAAAAAAAAAAAAAAA==","$type":"4"}', binary],
+    ['{"$options":"i","$regex":"^a"}', { $regularExpression: { pattern: "^a", options: "i" } }],
+    ['{"$regex":"^a"}', { $regex: "^a" }],
     ['{"$numberDouble":10}', { $numberDouble: "10.0" }],
     ['{"$numberDouble":"1.0E+3"}', { $numberDouble: "1000.0" }],
     ['{"$numberLong":9007199254740993}', { $numberLong: "9007199254740993" }],
   ];
   for (const [json, expected] of cases) assert.deepEqual(convert(json), expected, json);
+});
+
+Deno.test("a date beyond those of JavaScript keeps its 64 bits", () => {
+  const documents = new Documents([], new ValueCounts("type_doubtful"));
+  for (const ms of [2n ** 63n - 1n, -(2n ** 63n), 8_640_000_000_000_001n, -(2n ** 60n)]) {
+    const document = documents.toDocument(`{"a":{"$date":{"$numberLong":"${ms}"}}}`, undefined);
+    // The type and the name "a" follow the length.
+    const bytes = Buffer.from(BSON.serialize(document));
+    assert.deepEqual([bytes[4], bytes.readBigInt64LE(7)], [BSON.BSONType.date, ms]);
+  }
 });
 
 Deno.test("a malformed wrapper is refused with its field and cause", () => {
@@ -35,7 +48,7 @@ Deno.test("a malformed wrapper is refused with its field and cause", () => {
     { $oid: "0".repeat(24), more: 1 },
     { $date: "2026-02-30T00:00:00Z" },
     { $date: null },
-    { $date: { $numberLong: "9223372036854775807" } },
+    { $date: { $numberLong: "9223372036854775806" } },
     { $numberInt: "2147483648" },
     { $numberInt: "" },
     { $numberLong: "1.5" },

@@ -4,7 +4,7 @@ import { formatValue } from "../../base/config/mod.ts";
 import { isJson, membersOf, RecordError, type StepRecord } from "../../model/record/mod.ts";
 import { isTombstone } from "../../steps/tombstone.ts";
 import type { Documents, Fields } from "./documents.ts";
-import { isWrapperName } from "./extended_json.ts";
+import { findWrapper } from "./extended_json.ts";
 import type { Claim } from "./insert_ids.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 import type { Options } from "./options.ts";
@@ -104,6 +104,7 @@ function toFilter(document: Fields, key: readonly string[]): Fields {
 function keyAsJson(record: StepRecord, [name]: readonly string[]): string {
   const text = Buffer.from(record.key).toString();
   const json = isJson(text) ? text.trim() : JSON.stringify(text);
-  const hasFields = membersOf(json)?.every(({ key }) => !isWrapperName(key)) ?? false;
+  const members = membersOf(json);
+  const hasFields = members !== undefined && findWrapper(members) === undefined;
   return hasFields ? json : `{${JSON.stringify(name)}:${json}}`;
 }

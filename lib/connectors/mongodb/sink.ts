@@ -55,7 +55,8 @@ as is an array with bounds, and a time with microseconds in the key.
 
 [Extended JSON](https://www.mongodb.com/docs/manual/reference/mongodb-extended-json/) names any other type, at any depth and in keys.
 So the output of \`mongoexport --jsonFormat=canonical\` keeps its types. The sink reads \`$oid\`, \`$date\`, \`$numberInt\`, \`$numberLong\`, \`$numberDouble\`,
-\`$numberDecimal\`, \`$binary\`, \`$uuid\`, \`$timestamp\`, \`$regularExpression\`, \`$minKey\`, \`$maxKey\`, \`$symbol\` and \`$code\`.
+\`$numberDecimal\`, \`$binary\`, \`$uuid\`, \`$timestamp\`, \`$regularExpression\`, \`$minKey\`, \`$maxKey\`, \`$symbol\` and \`$code\`. It also reads the older forms
+\`$binary\` with \`$type\`, and \`$regex\` with \`$options\`.
 
 Expressions give times as strings, and \`10.0\` as \`10\`. Name the type with [set](set.md):
 
