@@ -12,4 +12,6 @@ export const MYSQL_LIMITS = {
   readMs: 3_600_000,
   /** Bytes of the binary log that `mysql_changes` holds: prepared XA transactions, or an unpacked one. */
   binlogHeldBytes: 128 * MIB,
+  /** The highest `wait_timeout` that the server allows. */
+  maxIdleSecs: 2_147_483,
 } as const;

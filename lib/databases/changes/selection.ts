@@ -50,7 +50,8 @@ export type Selected = {
 };
 
 /** Those that sinks and sources create for themselves. */
-const OWN_TABLES = /^conveyor_(tables|requests|progress|cutover|loads|(new|old)_[\da-f]{16})$/;
+const OWN_TABLES =
+  /^conveyor_(tables|requests|progress|cutover|loads|locks|(new|old)_[\da-f]{16})$/;
 const LISTED_NAMES = 10;
 
 export const EXCLUDE_OPTION: z.ZodOptional<ReturnType<typeof patterns>> = patterns()

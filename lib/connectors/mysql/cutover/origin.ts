@@ -24,7 +24,7 @@ const TOPICS = {
 } as const;
 const LOGS_CASCADES =
   "show global variables where variable_name = 'innodb_native_foreign_keys' and value = 'OFF'";
-const OWN_TABLES = /^conveyor_(tables|requests|progress|loads)$/;
+const OWN_TABLES = /^conveyor_(tables|requests|progress|loads|locks)$/;
 /** A prepared transaction has no connection once its client has left. */
 const WRITERS = `select trx_mysql_thread_id, db from information_schema.innodb_trx
   left join information_schema.processlist on id = trx_mysql_thread_id where trx_rows_modified > 0`;

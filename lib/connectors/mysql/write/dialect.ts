@@ -39,6 +39,7 @@ import {
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";
 import { hasRows } from "./foreign_keys.ts";
+import { NamedLocks } from "./named_locks.ts";
 import { MysqlReplacement, type Staging } from "./replacement.ts";
 import { Misfit } from "./row_literals.ts";
 import { MysqlRows } from "../read/row_reader.ts";
@@ -119,7 +120,8 @@ export class MysqlConnection implements Connection<MysqlColumn> {
   ): Promise<T> {
     const { options, context, staging } = this;
     return this.#database.use({ signal }, async (client) => {
-      const session = new MysqlSession(client, options, context, staging, this.#databaseId);
+      using locks = new NamedLocks(this.#database);
+      const session = new MysqlSession(client, options, context, staging, locks, this.#databaseId);
       try {
         await client.execute("begin");
         const result = await body(session);
@@ -167,7 +169,6 @@ export class MysqlConnection implements Connection<MysqlColumn> {
 class MysqlSession implements Session<MysqlColumn> {
   hasAltered = false;
   #notes: { readonly owner: string; readonly all: readonly Note[] } | undefined;
-  #hasLocks = false;
   #isMuted = false;
   #hasIdleLimit = false;
   #hasSavepoint = false;
@@ -179,6 +180,7 @@ class MysqlSession implements Session<MysqlColumn> {
     private readonly options: Options,
     private readonly context: StepContext,
     private readonly staging: Staging,
+    private readonly locks: NamedLocks,
     readonly databaseId: number,
   ) {}
 
@@ -286,13 +288,10 @@ class MysqlSession implements Session<MysqlColumn> {
   }
 
   async lock(name: string): Promise<void> {
-    const { rows, server } = this.client;
+    const { server } = this.client;
     const id = createHash("sha256").update(`${server.database} ${name}`).digest("hex").slice(0, 32);
-    this.#hasLocks = true;
-    const [[result] = []] = await rows(
-      `select get_lock('conveyor ${id}', ${MYSQL_LIMITS.lockWaitMs / 1_000})`,
-    );
-    if (String(result) !== "1") {
+    const waitSecs = MYSQL_LIMITS.lockWaitMs / 1_000;
+    if (!await this.locks.take(this.client, `conveyor ${id}`, name, waitSecs)) {
       throw new StepUnavailableError(`MySQL: another sink is altering table ${name}`);
     }
   }
@@ -427,7 +426,7 @@ class MysqlSession implements Session<MysqlColumn> {
 
   /** Leaves the connection as it was. */
   async reset(): Promise<void> {
-    if (this.#hasLocks) await this.client.execute("do release_all_locks()");
+    if (this.locks.hasOwn) await this.client.execute("do release_all_locks()");
     if (this.#hasIdleLimit) await this.client.execute("set wait_timeout = default");
     if (this.#isMuted) await this.client.execute("set foreign_key_checks = 1");
   }

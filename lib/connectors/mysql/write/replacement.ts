@@ -28,6 +28,7 @@ import {
   refuseReferrers,
   rehearseDelete,
 } from "./foreign_keys.ts";
+import { NamedLocks } from "./named_locks.ts";
 import { executeCounted } from "./row_counters.ts";
 import {
   createStaging,
@@ -52,14 +53,12 @@ type Replaced = {
   readonly patch?: TablePatch | undefined;
 };
 
-/** The most that the server allows, in seconds. */
-const MAX_IDLE = 2_147_483;
-
 export class MysqlReplacement implements Replacement<MysqlColumn> {
   readonly #tables = new Map<string, Replaced>();
   readonly #staged: Connection<MysqlColumn>;
   /** Holds a lock for each staging table, so that no other job takes it for a leftover. */
   #owner: Client | undefined;
+  readonly #locks: NamedLocks;
   #hasLocks = false;
   #undoStatements: string[] = [];
 
@@ -69,6 +68,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     private readonly options: ServerSettings & { readonly syncs: boolean },
     connect: (staging: Staging) => Connection<MysqlColumn>,
   ) {
+    this.#locks = new NamedLocks(database);
     this.#staged = connect({
       nameOf: stagingNameOf,
       onAltered: (table, alteration) => void this.#tables.get(table)?.alterations.push(alteration),
@@ -161,6 +161,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       for (const statement of statements) await client.execute(statement).catch(() => {});
     }
     client?.link[Symbol.dispose]();
+    this.#locks[Symbol.dispose]();
   }
 
   async #inspect(client: Client, names: readonly string[]): Promise<ReadonlyMap<string, Replaced>> {
@@ -183,8 +184,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
 
   async #lock(client: Client, name: string): Promise<void> {
     const id = hash("sha256", fullNameOf(client, name), "hex").slice(0, 32);
-    const [[isLocked] = []] = await client.rows(`select get_lock('conveyor replace ${id}', 0)`);
-    if (String(isLocked) !== "1") {
+    if (!await this.#locks.take(client, `conveyor replace ${id}`, name, 0)) {
       throw new PermanentError(`another job is replacing table ${name}; wait until it has ended`);
     }
     this.#hasLocks = true;
@@ -253,14 +253,14 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   }
 
   async #connect(): Promise<Client> {
-    if (this.#owner?.link.isOpen) return this.#owner;
+    if (this.#owner?.link.isOpen && !this.#locks.isLost) return this.#owner;
     if (this.#hasLocks) {
       throw new PermanentError("the connection of replace was lost, so run the job again");
     }
     const { signal } = new AbortController();
     const link = await this.database.connect(signal);
     const client = this.#owner = new Client(link, { signal, limitMs: MYSQL_LIMITS.readMs });
-    await client.execute(`set wait_timeout = ${MAX_IDLE}`);
+    await client.execute(`set wait_timeout = ${MYSQL_LIMITS.maxIdleSecs}`);
     return client;
   }
 }
