@@ -12,8 +12,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
       - name: Compare the tag with the version
@@ -44,11 +44,11 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: release-*
           merge-multiple: true
@@ -67,6 +67,14 @@ jobs:
           done
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
           echo "IMAGE=$image" >> "$GITHUB_ENV"
+      # A new package can be private. Make it public in its settings, then run this job again.
+      - name: Pull the image without a login
+        run: |
+          docker logout ghcr.io
+          if ! docker pull "$IMAGE"; then
+            echo "::error::$IMAGE cannot be pulled without a login; make the package public, and run this job again"
+            exit 1
+          fi
       - name: Create the release
         run: |
           gh release create "$GITHUB_REF_NAME" dist/release/* --verify-tag \
