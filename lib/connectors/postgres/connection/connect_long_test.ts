@@ -182,7 +182,10 @@ Deno.test("connections to PostgreSQL", (test) =>
         const hanging = call(sink, [record({ id: 2 })]);
         await until("the notice and the limit", () => limits.size === 2 || undefined);
         for (const action of limits) action();
-        await assert.rejects(hanging, /no answer from PostgreSQL at 127.0.0.1:\d+ within 30 s/);
+        await assert.rejects(
+          hanging,
+          /no answer from PostgreSQL at 127.0.0.1:\d+ within 30 s; .* pool/,
+        );
         assert.deepEqual(await call(sink, [record({ id: 2 })]), ["done"]);
       });
     });

@@ -4,7 +4,7 @@ import type { QueryResult } from "pg";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { StepContext } from "../../../steps/step.ts";
-import { withTimeLimit } from "../../../steps/time_limit.ts";
+import { TimeLimitError, withTimeLimit } from "../../../steps/time_limit.ts";
 import { connect, type Connection, destroy } from "./connect.ts";
 import { sqlState, unavailable } from "./errors.ts";
 import { ENTER_SERVER_ZONE, noteServerZone } from "./server_zone.ts";
@@ -123,7 +123,7 @@ export class Database {
       try {
         const begun = query(beginStatement(this.#target, limitMs, options)).catch(
           (error: unknown) => {
-            throw unavailable(error);
+            throw explainStart(error);
           },
         );
         begun.catch(() => {});
@@ -212,6 +212,14 @@ export class Database {
     cancel();
     destroy(connection.client);
   }
+}
+
+/** A pooler accepts any connection, and leaves its `begin` unanswered until a session is free. */
+function explainStart(error: unknown): Error {
+  if (!(error instanceof TimeLimitError)) return unavailable(error);
+  const text =
+    `${error.message}; if that is a pooler, its pool can be too small: a sync needs 2 sessions`;
+  return new TimeLimitError({ ...error.data, text });
 }
 
 /** It does not wait until the server asks for the input. After an error, the server ignores these messages. */
