@@ -60,10 +60,12 @@ export class Deliveries {
     return this.#sharing === "line" || this.#sharing === "hidden line";
   }
 
-  /** A quorum queue activates the successor of a single active consumer only after the last ack of that one. */
+  /** Whether a single active consumer gets no further message before its next ack. */
   get needsAcks(): boolean {
-    if (!this.isSingleActive || this.#arrived.length > 0) return false;
-    return this.#isUsedUp ? this.#isFixed : this.#subscription?.open.size === 0;
+    if (this.#arrived.length > 0) return false;
+    if (this.#isUsedUp) return this.#isFixed;
+    // A quorum queue activates the new subscription only after the last ack of the old one.
+    return this.#sharing === "hidden line" && this.#subscription?.open.size === 0;
   }
 
   /** Returns up to `count` messages, which can be more than the pipeline has `room` for. The others wait here. */
