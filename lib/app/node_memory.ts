@@ -1,5 +1,5 @@
 /** How a node starts after crashes for lack of memory, and what it says about that. */
-import { createProblem, MIB, type Problem } from "../base/mod.ts";
+import { createProblem, type Problem } from "../base/mod.ts";
 import { CarefulStart, killCount, memoryUse, openRunNotes } from "../base/memory/mod.ts";
 import { join } from "../base/paths/mod.ts";
 import { systemTimers } from "../base/system.ts";
@@ -22,16 +22,13 @@ export function startCarefully(dataDir: string, plane: ControlPlane, logger: Log
     });
   }
   for (const { pipelineId: pipeline, text } of findOversized(start)) {
-    logger.error(`a pipeline is blocked: ${text}`, { pipeline });
+    logger.error(`${text}, and is blocked`, { pipeline });
   }
   return start;
 }
 
-export function findOversized({ blocked }: CarefulStart): Problem[] {
-  return blocked.map(({ id, limitBytes }) =>
-    createProblem("pipeline_too_large", {
-      pipelineId: id,
-      text: `it has used up the memory limit of ${Math.round(limitBytes / MIB)} MiB alone`,
-    })
+export function findOversized(start: CarefulStart): Problem[] {
+  return start.blocked.map(({ id }) =>
+    createProblem("pipeline_too_large", { pipelineId: id, text: start.whyBlocked(id) ?? "" })
   );
 }

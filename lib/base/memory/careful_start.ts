@@ -1,11 +1,12 @@
 /** After crashes for lack of memory, starts the pipelines of a node one at a time, and blocks one that does not fit. */
-import { type Cancel, MEMORY_LIMITS, type Millis, type Timers } from "../mod.ts";
+import { type Cancel, MEMORY_LIMITS, MIB, type Millis, type Timers } from "../mod.ts";
 import type { MemoryUse } from "./process_memory.ts";
 import { afterEnd, type BlockedPipeline, type RunNote, type Started } from "./run_note.ts";
 
 export interface StartGate {
   /** Returns a promise only if the pipeline may not read or deliver yet. */
   whenAdmitted(pipelineId: string): Promise<void> | undefined;
+  whyBlocked(pipelineId: string): string | undefined;
 }
 
 export type CarefulStartOptions = {
@@ -67,6 +68,14 @@ export class CarefulStart implements StartGate {
     return waiting.promise;
   }
 
+  whyBlocked(pipelineId: string): string | undefined {
+    const found = this.#note.blocked.find(({ id }) => id === pipelineId);
+    if (found === undefined || !this.#isUnchanged(pipelineId, found.revision)) return undefined;
+    return `the pipeline has used up the memory limit of ${
+      Math.round(found.limitBytes / MIB)
+    } MiB alone`;
+  }
+
   /** Call at an orderly stop. */
   stop(): void {
     this.#cancelCheck();
@@ -76,7 +85,7 @@ export class CarefulStart implements StartGate {
   }
 
   #isBlocked(pipelineId: string): boolean {
-    return this.#note.blocked.length > 0 && this.blocked.some(({ id }) => id === pipelineId);
+    return this.whyBlocked(pipelineId) !== undefined;
   }
 
   /** The state of a node that starts can be older than the note. */

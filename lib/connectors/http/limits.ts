@@ -40,7 +40,7 @@ export const HTTP_STEP_LIMITS = {
   formFields: 10_000,
   /** Bytes of a response to the `poll` source, unpacked. */
   pollPageBytes: 32 * MIB,
-  /** Items that a page can always have. It can have more if the node has `memoryPerItem` free for each. */
+  /** Items that a page can have if the idle node has `memoryPerItem` for each. It can have more if that is free now. */
   pollPageItems: 500_000,
   memoryPerItem: 600,
   /** Default and limit of the pages of one poll. */

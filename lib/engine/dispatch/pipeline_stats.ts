@@ -129,6 +129,7 @@ export class PipelineStatsReader {
         ...holderProblem(pipelineId, stage, heldSources),
         ...notices,
         ...(notices.isFinished && { isFinished: unacceptedCount === 0 }),
+        ...(stage?.stageType === "source" && this.#memoryProblem(pipelineId)),
         ...(stage?.stageType === "source" && this.#diskProblem(uncopied.has(pipelineId))),
         problems,
         warnings: listWarnings(problems),
@@ -182,6 +183,12 @@ export class PipelineStatsReader {
     }
     const notices = isBuiltin ? this.records.sourceNotices.get(serviceName) : undefined;
     return join(backlogProblems.read(backlog, isJob), notices?.problems);
+  }
+
+  #memoryProblem(pipelineId: string): Partial<StageStats> {
+    const { startGate, nodeId } = this.records;
+    const reason = startGate?.whyBlocked(pipelineId);
+    return reason === undefined ? {} : { blockedBy: `node ${nodeId}: ${reason}` };
   }
 
   #diskProblem(needsCopies: boolean): Partial<StageStats> {

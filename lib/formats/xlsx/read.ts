@@ -18,7 +18,9 @@ const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
 
 /** Throws FileError. */
 export async function openXlsx(file: ReadableFile, options: FormatOptions): Promise<BlockFile> {
-  const workbook = await openWorkbook(file, options.maxMemoryBytes);
+  const { maxMemoryBytes = STEP_LIMITS.workbookMemoryBytes, memory } = options;
+  const mostBytes = Math.floor(memory?.mostBytes ?? Infinity);
+  const workbook = await openWorkbook(file, Math.min(maxMemoryBytes, mostBytes));
   if (workbook.hasDataModel) {
     options.notices?.onWarning("input_left_out", {
       text: "has a data model (Power Pivot), which is not read; " +

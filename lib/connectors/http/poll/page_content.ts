@@ -82,9 +82,13 @@ const CHARS_PER_ITEM = 256;
 const EMPTY: Content = { rows: [], items: [], leaves: [] };
 
 /** Each item takes memory, however short it is. */
-export function findItemLimit(freeMemoryBytes: number = Infinity): number {
+export function findItemLimit(
+  freeMemoryBytes: number = Infinity,
+  mostBytes: number = Infinity,
+): number {
   const { pollPageItems, memoryPerItem } = HTTP_STEP_LIMITS;
-  return Math.max(pollPageItems, Math.floor(freeMemoryBytes / memoryPerItem));
+  const leastBytes = Math.min(pollPageItems * memoryPerItem, mostBytes);
+  return Math.floor(Math.max(leastBytes, freeMemoryBytes) / memoryPerItem);
 }
 
 function checkCount(count: number, maxItems: number): void {

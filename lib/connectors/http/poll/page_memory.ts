@@ -25,6 +25,11 @@ export class PageMemory {
     private readonly clock: Clock,
   ) {}
 
+  /** See `ReadMemory`. */
+  get mostBytes(): number {
+    return this.memory?.mostBytes ?? Infinity;
+  }
+
   /** An API can drop a response that waits, so its repeat has the memory from the start. */
   async startRequest(): Promise<void> {
     const awaitedBytes = this.#awaitedBytes;
@@ -79,7 +84,7 @@ export class PageMemory {
   /** Returns why a page of this size can never be read on this node. */
   whyTooLarge(bytes: number): string | undefined {
     const neededBytes = MEMORY_LIMITS.perByte * bytes;
-    if (neededBytes <= (this.memory?.mostBytes ?? Infinity)) return undefined;
+    if (neededBytes <= this.mostBytes) return undefined;
     return `needs ${Math.ceil(neededBytes / MIB)} MiB, more than the memory limit of this node ` +
       "leaves; ask for smaller pages in url, or raise the limit";
   }

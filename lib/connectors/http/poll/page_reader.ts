@@ -129,7 +129,7 @@ export class PageReader {
     this.#pausedUntil = clock.monotonic() + response.pauseMs;
     const notices = noticesFor(status, `the response of ${response.url.host}`);
     const slices = new Slices(context);
-    const maxItems = findItemLimit(context.freeMemoryBytes?.());
+    const maxItems = findItemLimit(context.freeMemoryBytes?.(), memory.mostBytes);
     if (isPacked(response)) await memory.reserveUnpacked(response.bytes.length);
     const unpacked = await unpackPage(response, { ...this.options, notices, maxItems }, slices);
     const reason = memory.whyTooLarge(unpacked.bytes.length);

@@ -373,7 +373,7 @@ export class Poller {
   }
 
   *#parse(response: PageResponse, place: PageCursor, before: Counts): Work<Page> {
-    const maxItems = findItemLimit(this.context.freeMemoryBytes?.());
+    const maxItems = findItemLimit(this.context.freeMemoryBytes?.(), this.memory.mostBytes);
     const content = yield* readContent(
       response,
       { ...this.options, maxItems },
