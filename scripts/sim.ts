@@ -9,6 +9,7 @@
 //   --sources                                built-in sources whose input changes while records wait
 //   --routing                                pushes right after changes; addresses that are reused
 //   --balance                                nodes that join, stop, return and pause: the work evens out
+//   --stops                                  stops of a webhook's owner, while the holder of its copies is paused
 //   --placement                              uneven load, bursts, and nodes that crash or have wrong secrets
 //   --logs                                   the file source alone, on rotating logs; --disk: in a real folder
 //   --orderly                                with --records to --sources: stops only, and no repeat
@@ -28,6 +29,7 @@ import {
   simulateRecords,
   simulateRouting,
   simulateSources,
+  simulateStops,
   sweep,
   sweepBalance,
   sweepEdits,
@@ -38,6 +40,7 @@ import {
   type SweepResult,
   sweepRouting,
   sweepSources,
+  sweepStops,
 } from "../tests/simulation/mod.ts";
 import { explainLogs, type Place, sweepLogs } from "../tests/simulation/logs/sweep.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
@@ -45,7 +48,7 @@ import { runProgram, UsageError } from "./usage_error.ts";
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance | --placement | --logs [--disk]] [--orderly] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance | --stops | --placement | --logs [--disk]] [--orderly] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -134,6 +137,7 @@ await runProgram(async (args) => {
       "sources",
       "routing",
       "balance",
+      "stops",
       "placement",
       "orderly",
       "logs",
@@ -152,6 +156,8 @@ await runProgram(async (args) => {
     ? findOrderly(flags)
     : flags.balance
     ? { run: simulateBalance, sweep: sweepBalance }
+    : flags.stops
+    ? { run: simulateStops, sweep: sweepStops }
     : flags.placement
     ? { run: simulatePlacement, sweep: sweepPlacement }
     : flags.routing

@@ -14,7 +14,7 @@ import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import { Replicator } from "./replication/replicator.ts";
 import { DiskStamps } from "./replication/nodes/disk_stamps.ts";
-import { leave } from "./replication/leave.ts";
+import { transferKeys } from "./replication/records/key_transfer.ts";
 import { NodeStart } from "./replication/nodes/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
 import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
@@ -257,6 +257,7 @@ export class RecordRouter {
       start,
       placement,
       positions,
+      transferKeys: (partitions, heirs) => transferKeys(node, partitions, heirs),
       deliveryOf: (partition) => this.#listener?.deliveryOf(partition) ?? "idle",
       wake: (partition) => {
         onStored(partition, partition.pipelineIds());
@@ -267,6 +268,8 @@ export class RecordRouter {
     this.partitions = new PartitionControl({
       departures,
       copyStore: copies.copyStore,
+      placement,
+      holders: copies.holders,
       ...{ ...common, claims, lease, roles: copies.driver },
       storeRead: async () => await lateWrites?.flush(),
       abortCalls: () => this.#cancelCalls("a partition moves to another node"),
@@ -425,17 +428,21 @@ export class RecordRouter {
     this.#unwatchState();
     this.#unwatchOwnership();
     this.#leftovers.stop();
-    this.pushes.stop();
     this.intake.stop();
+    this.#repair.stop();
+    this.copies.claims.stop();
+    // The offset passes a record only with a copy, which has its idempotency key.
+    await this.copies.driver.finishCopies();
+    this.pushes.stop();
+    await this.#committer.stop();
+    // Until its start is complete, the node does not know what its disk lacks.
+    if (this.nodeStart.isRunning) await this.partitions.leaveAtStop();
     this.copies.stop();
     this.#lease.stop();
-    this.#repair.stop();
-    await this.#committer.stop();
     const { buffer, lateWrites, writer } = this;
     this.progressError = await storeProgress({ ...this.#options, buffer, lateWrites, writer });
     await this.repeats.stop();
     await this.nodeStart.reportStop();
-    await leave({ ...this.#options, buffer: this.buffer, copies: this.copies });
   }
 
   #cancelCalls(cause: string): void {

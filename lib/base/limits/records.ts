@@ -226,7 +226,7 @@ export const COPY_LIMITS = {
   catchUpMs: 2_000,
   /** How long a holder is absent before its copies are made again on another. */
   absenceMs: 10_000,
-  /** How long new records wait after a takeover for the idempotency keys of other nodes. */
+  /** How long new records wait after a takeover for the idempotency keys of other nodes, and a departure sends them. */
   keyWaitMs: 3_000,
   /** Copies of a stage's dead letters up to which a status compares those of several holders. */
   comparedLetters: 10_000,

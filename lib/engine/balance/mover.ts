@@ -9,7 +9,6 @@ import {
 } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import { partitionKey } from "../ownership/partition_queue.ts";
-import { sendFinishedKeys } from "../replication/records/send_keys.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { findSourceProblem, hasOpenWrites, isTiedToNode } from "./blockages.ts";
@@ -76,6 +75,7 @@ export class Mover {
           partitions: some,
           hasOpenWrites: (partition) => hasOpenWrites(dispatcher, partition),
           mustStay: (move) => this.#mustStay(move) || !this.#canSpare(move, absentVoters),
+          heirsOf: ({ target }) => [target],
           leave: (resting) => this.#transferAll(resting),
           onEnded: (move) => this.#end(move),
         })));
@@ -150,14 +150,9 @@ export class Mover {
   }
 
   async #transfer(target: NodeId, resting: readonly Move[]): Promise<void> {
-    const { plane, records, logger } = this.options;
+    const { records, logger } = this.options;
     // The target can have begun to stop during the drain.
     const planned = await this.#findAccepted(resting, "transfer");
-    // With copies, the hand-over brings the idempotency keys.
-    const uncopied = planned.filter((id) => !getOwnership(plane.localState, id).copies);
-    for (const sourceId of new Set(uncopied.map(({ sourceId }) => sourceId))) {
-      await sendFinishedKeys({ plane, buffer: records.buffer }, target, sourceId);
-    }
     const moves = planned.filter((move) => this.#isCurrent(move) && !this.#mustStay(move));
     if (moves.length === 0) return;
     // A claim with an unknown outcome can still be applied, so the partitions rest until one is answered.

@@ -52,6 +52,7 @@ export class Claims {
   /** Nodes that own what this node would claim; empty unless it retires. */
   #successors: readonly NodeId[] = [];
   #cancelRetirement = () => {};
+  #isStopped = false;
 
   constructor(options: ClaimsOptions) {
     this.#options = options;
@@ -102,7 +103,9 @@ export class Claims {
     this.#cancelRetirement = this.#options.timers.after(RETIREMENT_MS, () => this.#successors = []);
   }
 
+  /** From now on, this node claims nothing. */
   stop(): void {
+    this.#isStopped = true;
     this.#cancelRetirement();
   }
 
@@ -115,7 +118,7 @@ export class Claims {
     // Claims of one event-loop turn go into one command.
     await new Promise<void>((resolve) => void timers.after(0, resolve));
     const claims = this.#unclaimed.take();
-    if (!this.#options.start.isRunning) return;
+    if (!this.#options.start.isRunning || this.#isStopped) return;
     const owners = this.#read(claims);
     const copied = claims.filter((_, i) => owners[i]?.copies && owners[i].owner !== nodeId);
     const roomy = copied.length === 0

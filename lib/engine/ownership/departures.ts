@@ -1,6 +1,6 @@
-import type { Millis } from "../../base/mod.ts";
+import type { Millis, NodeId } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { getOwnership, type PartitionEpoch } from "../../cluster/state/mod.ts";
+import { getOwnership, type PartitionEpoch, type PartitionId } from "../../cluster/state/mod.ts";
 import {
   type DeliveryState,
   type DepartureCause,
@@ -17,6 +17,11 @@ export type DeparturesOptions = NodeParts & {
     endsWithMark(partition: Partition): boolean;
     endsWithNote(partition: Partition): boolean;
   };
+  /** Returns whether any of the nodes has got the idempotency keys of these partitions. */
+  readonly transferKeys: (
+    partitions: readonly PartitionId[],
+    heirs: readonly NodeId[],
+  ) => Promise<boolean>;
   readonly deliveryOf: (partition: Partition) => DeliveryState;
   /** Lets the delivery follow `Partition.departure`. */
   readonly wake: (partition: Partition) => void;
@@ -25,6 +30,8 @@ export type DeparturesOptions = NodeParts & {
 export type DepartureRequest<Id extends PartitionEpoch> = {
   readonly cause: DepartureCause;
   readonly partitions: readonly Id[];
+  /** The nodes that can own the partition next. Without it, the partition remains on this node. */
+  readonly heirsOf?: (id: Id) => readonly NodeId[];
   /** Ends the epochs of these partitions. Unless `isForced`, they are at rest, and stay so meanwhile. */
   readonly leave: (partitions: readonly Id[], isForced: boolean) => Promise<void>;
   /** Asked before each step; true keeps the partition on this node. */
@@ -45,7 +52,10 @@ type Departure<Id> = {
 
 const POLL_MS: Millis = 50;
 
-/** Brings partitions to rest before they get another owner, so that it repeats none of their records. */
+/**
+ * Prepares every planned change of owner: a move, a removal and a stop. It brings partitions to rest and passes
+ * their idempotency keys on, so that the next owner repeats no record and accepts none twice.
+ */
 export class Departures {
   readonly #departing = new Set<Partition>();
 
@@ -71,13 +81,27 @@ export class Departures {
         end(stay);
         // Forcing cancels all calls of the node, so it waits for the other partitions.
         const leaving = leave ?? (force?.length === open.size ? force : undefined);
-        if (leaving) await request.leave(leaving.map(({ id }) => id), leave === undefined);
+        if (leaving) await this.#leave(leaving.map(({ id }) => id), request, leave === undefined);
         else if (open.size > 0) await sleep(this.options.timers, POLL_MS);
         end(leaving);
       }
     } finally {
       end(open);
     }
+  }
+
+  /** A partition whose keys no heir has taken stays, unless it is evicted. */
+  async #leave<Id extends PartitionEpoch>(
+    ids: readonly Id[],
+    { cause, heirsOf, leave }: DepartureRequest<Id>,
+    isForced: boolean,
+  ): Promise<void> {
+    if (heirsOf === undefined || isForced) return await leave(ids, isForced);
+    const byHeirs = Map.groupBy(ids, (id) => heirsOf(id).join());
+    await Promise.all(Array.from(byHeirs.values(), async (some) => {
+      const hasHeir = await this.options.transferKeys(some, heirsOf(some[0] as Id));
+      if (hasHeir || cause === "eviction") await leave(some, false);
+    }));
   }
 
   #begin<Id extends PartitionEpoch>(id: Id): Departure<Id> | undefined {
@@ -110,7 +134,7 @@ export class Departures {
     const { id, partition } = departure;
     if (getOwnership(plane.localState, id).epoch !== id.epoch || mustStay(id)) return "stay";
     const facts = this.#observe(departure, hasOpenWrites);
-    const step = partition.isFetching ? "drain" : nextDepartureStep(cause, facts);
+    const step = partition.isFetching && cause !== "stop" ? "drain" : nextDepartureStep(cause, facts);
     if (step === "stay") return step;
     if (partition.departure === undefined) partition.stopSource?.();
     partition.departure = step === "drain" ? "draining" : step === "leave" ? "resting" : "halted";

@@ -1,4 +1,4 @@
-import { ConveyorError, type Millis, type NodeId } from "../../base/mod.ts";
+import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
 import { pollUntil } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
@@ -6,6 +6,7 @@ import {
   getOwnedPartitions,
   getOwnership,
   inPartitionBatches,
+  isOnTwoDisks,
   type PartitionEpoch,
   type PartitionId,
   publicSourceOf,
@@ -23,6 +24,9 @@ export type PartitionControlOptions = NodeParts & {
   readonly roles: Roles;
   readonly departures: Departures;
   readonly copyStore: { has(id: PartitionId): boolean };
+  readonly placement: { readonly isPossible: boolean; isPushed(sourceId: string): boolean };
+  /** The other voters that are not away. */
+  readonly holders: { readonly present: readonly NodeId[] };
   readonly lease: OwnerLease;
   /** Stores what built-in sources have read. */
   readonly storeRead: () => Promise<void>;
@@ -36,7 +40,7 @@ const RETIRE_ANSWER_MS: Millis = 200;
 const COMMIT_WAIT_MS: Millis = 1_000;
 const POLL_MS: Millis = 20;
 
-/** Takes and gives up partitions on request: for built-in sources, for resets, and before a removal. */
+/** Takes and gives up partitions on request: for built-in sources, for resets, and before a removal or a stop. */
 export class PartitionControl {
   constructor(private readonly options: PartitionControlOptions) {}
 
@@ -130,22 +134,67 @@ export class PartitionControl {
     await Promise.race([this.#evict(mustStay), late.promise]).finally(cancel);
   }
 
+  /**
+   * Gives up the pushed partitions that another node can continue, so that their sources need not wait for the
+   * timeout of this node. If that fails, they do. Call it when delivery has ended and offsets are committed.
+   */
+  async leaveAtStop(): Promise<void> {
+    const { plane, buffer, placement, holders, departures, timers } = this.options;
+    if (!placement.isPossible) return;
+    const isEmpty = ({ sourceId, partition }: PartitionId): boolean =>
+      buffer.findPartition(sourceId, partition)?.isHandedOver ?? true;
+    const mustStay = (id: PartitionId): boolean =>
+      !isEmpty(id) && !isOnTwoDisks(plane.localState, getOwnership(plane.localState, id));
+    await departures.run({
+      cause: "stop",
+      partitions: this.#findOwned().filter(({ sourceId }) => placement.isPushed(sourceId)),
+      mustStay,
+      heirsOf: () => holders.present,
+      leave: async (leaving) => {
+        const late = new AbortController();
+        const cancel = timers.after(COPY_LIMITS.leaveMs, () => late.abort());
+        try {
+          await this.#giveUp(leaving, false, late);
+          await this.#waitUntilSettled(leaving.filter(isEmpty), late.signal);
+        } catch (error) {
+          if (!(error instanceof ConveyorError)) throw error;
+        } finally {
+          cancel();
+        }
+      },
+    });
+  }
+
+  /** Until this node has settled, the next owner waits for it, and no client can change the offset. */
+  async #waitUntilSettled(ids: readonly PartitionId[], signal: AbortSignal): Promise<void> {
+    const { nodeId, plane, timers } = this.options;
+    const isSettled = (id: PartitionId): boolean =>
+      !getOwnership(plane.localState, id).earlier.includes(nodeId);
+    await pollUntil(timers, () => ids.every(isSettled), { intervalMs: POLL_MS, signal });
+  }
+
+  #findOwned(): PartitionEpoch[] {
+    const { nodeId, plane } = this.options;
+    return getOwnedPartitions(plane.localState, nodeId)
+      .map(({ sourceId, partition, epoch }) => ({ sourceId, partition, epoch }));
+  }
+
   /** Returns whether any partition had to leave. */
   async #evict(mustStay: (id: PartitionId) => boolean): Promise<boolean> {
-    const { nodeId, plane, departures } = this.options;
-    const partitions = getOwnedPartitions(plane.localState, nodeId).filter((id) => !mustStay(id))
-      .map(({ sourceId, partition, epoch }) => ({ sourceId, partition, epoch }));
+    const { departures, holders } = this.options;
+    const partitions = this.#findOwned().filter((id) => !mustStay(id));
     await departures.run({
       cause: "eviction",
       partitions,
       mustStay,
+      heirsOf: () => holders.present,
       leave: (leaving, isForced) => this.#giveUp(leaving, isForced),
     });
     return partitions.length > 0;
   }
 
   /** Gives up partitions that may have records here, which then have to be handed over. */
-  async #giveUp(owned: readonly PartitionEpoch[], isForced: boolean): Promise<void> {
+  async #giveUp(owned: readonly PartitionEpoch[], isForced: boolean, options: CallOptions = {}): Promise<void> {
     const { plane, roles, storeRead, abortCalls } = this.options;
     if (isForced) await storeRead();
     // Fencing an epoch that has ended meanwhile would also end the next one.
@@ -153,7 +202,7 @@ export class PartitionControl {
     if (current.length === 0) return;
     await roles.whileFenced(current, () => {
       if (isForced) abortCalls();
-      return this.#proposeRelease(current, {});
+      return this.#proposeRelease(current, options);
     });
   }
 
@@ -163,7 +212,7 @@ export class PartitionControl {
       await plane.propose({ type: "release_partitions", nodeId, partitions }, options);
     }
     // This node may apply the commands later than the leader.
-    await plane.read(() => {}, { consistency: "linearizable" });
+    await plane.read(() => {}, { consistency: "linearizable", signal: options.signal });
   }
 
   async #prepare(ids: readonly PartitionId[]): Promise<void> {

@@ -1,5 +1,5 @@
 import { type Cancel, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { pollUntil, sleep } from "../../base/wait.ts";
 import type { Partition, RecordRun } from "../buffer/mod.ts";
 import {
   ALL,
@@ -229,7 +229,13 @@ export class OwnerDriver implements Copier, Roles {
     return JSON.stringify([localMembers.filter(({ worker }) => !worker), placement.hasWorkers]);
   }
 
-  /** Call when `start` has stopped. */
+  /** Resolves when no record and no dead letter waits for its copy, or after `catchUpMs`. */
+  finishCopies(): Promise<void> {
+    const limit = { intervalMs: 10, timeoutMs: COPY_LIMITS.catchUpMs };
+    return pollUntil(this.options.timers, () => this.#waiters.isEmpty, limit);
+  }
+
+  /** Call when `start` has stopped, and after the last commit: an offset could now pass records without a copy. */
   stop(): void {
     this.#tick?.cancel();
     this.#waiters.failAll();

@@ -12,6 +12,10 @@ export type Waiter = {
 export class Waiters {
   readonly #logs = new Map<LogId, { readonly queue: Queue<Waiter>; onSlow?: Waiter["onSlow"] }>();
 
+  get isEmpty(): boolean {
+    return this.#logs.size === 0;
+  }
+
   add(log: LogId, waiter: Waiter): void {
     const waiting = this.#logs.get(log) ?? { queue: new Queue<Waiter>() };
     this.#logs.set(log, waiting);

@@ -10,7 +10,7 @@ export const BALANCE_CHECKS = {
   even: "the work is even within a minute",
   quiet: "no partition moves in a quiet cluster",
   fewest: "a new node causes the fewest moves",
-  once: "a move for balance repeats no record",
+  once: "a move or a stop repeats no record",
   pushes: "a move for balance refuses no push",
   complete: "every record arrives",
   load: "busy pipelines get their own nodes within a minute",

@@ -5,7 +5,9 @@ export type DepartureCause =
   /** This node cannot run the partition, so it leaves with its backlog. */
   | "rescue"
   /** The node leaves the cluster, or the pipeline names another node. The partition cannot stay. */
-  | "eviction";
+  | "eviction"
+  /** The node stops, and its delivery has ended. */
+  | "stop";
 
 /** `busy`: a batch or an object with records of the partition is being written. */
 export type DeliveryState = "idle" | "busy" | "blocked";
@@ -42,6 +44,9 @@ export function nextDepartureStep(cause: DepartureCause, facts: DepartureFacts):
       return facts.delivery === "blocked" ? stepForRescue(facts) : stepForBalance(facts);
     case "eviction":
       return stepForEviction(facts);
+    case "stop":
+      // A restart within the timeout continues a backlog that a sink has begun, and repeats none of it.
+      return facts.backlog === "begun" ? "stay" : "leave";
     default: {
       const rest: never = cause;
       return rest;

@@ -19,10 +19,15 @@ export type CopyPlacementOptions = NodeParts & {
   readonly holders: Holders;
 };
 
+/** How long records have waited for the gap of an epoch, and when the last one has asked. */
+type KeyWait = { readonly epoch: Revision; readonly waitedMs: Millis; readonly askedAt: Millis };
+
+/** A waiting record asks more often. A longer interval is a pause of this node, in which it has got no keys. */
+const LONGEST_STEP_MS: Millis = 500;
+
 /** Decides which records are copied, and under which source they are stored. */
 export class CopyPlacement implements Placement {
-  /** When a record first had to wait for the gap of an epoch. */
-  readonly #waits = new WeakMap<Partition, { readonly epoch: Revision; readonly since: Millis }>();
+  readonly #waits = new WeakMap<Partition, KeyWait>();
 
   constructor(private readonly options: CopyPlacementOptions) {}
 
@@ -138,10 +143,12 @@ export class CopyPlacement implements Placement {
     if (older?.isEmpty === false) return false;
     if (!partition.hasEarlierOwners) return true;
     const now = clock.monotonic();
-    if (this.#waits.get(partition)?.epoch !== epoch) {
-      this.#waits.set(partition, { epoch, since: now });
-    }
-    return now - (this.#waits.get(partition)?.since ?? now) >= COPY_LIMITS.keyWaitMs;
+    const last = this.#waits.get(partition);
+    const waitedMs = last?.epoch === epoch
+      ? last.waitedMs + Math.min(now - last.askedAt, LONGEST_STEP_MS)
+      : 0;
+    this.#waits.set(partition, { epoch, waitedMs, askedAt: now });
+    return waitedMs >= COPY_LIMITS.keyWaitMs;
   }
 }
 
