@@ -2,7 +2,7 @@
 // `OWNER_STOPS=200 deno task test:release owner_stops` runs more stops.
 
 import assert from "node:assert/strict";
-import { type ClusterNode, type TestCluster, withCluster } from "../support/cluster.ts";
+import { type ClusterNode, type TestCluster, withNodes } from "../support/cluster.ts";
 import { type NetLab, withNetLab } from "../support/network/net_lab.ts";
 import { NO_FAULT } from "../support/network/tcp_proxy.ts";
 import { sleep, until } from "../support/until.ts";
@@ -60,9 +60,13 @@ class Senders {
   }
 }
 
+function start(node: ClusterNode, lab: NetLab): Promise<void> {
+  return node.start({ flags: [`--http-addr=${lab.ips[node.id - 1]}:0`] });
+}
+
 async function findOwner(cluster: TestCluster): Promise<ClusterNode> {
-  const { nodes } = await pipelineWhen(cluster.node(1), "hooks", (it) => it.nodes.length === 1);
-  return cluster.node(nodes[0]!);
+  const pipeline = await pipelineWhen(cluster.node(1), "hooks", (it) => it.node_ids.length === 1);
+  return cluster.node(pipeline.node_ids[0]!);
 }
 
 async function stopOwner(
@@ -82,7 +86,7 @@ async function stopOwner(
     }
     await owner.stop().finally(() => holder.resume());
     await lab.controlProxies({ type: "heal" });
-    await owner.start();
+    await start(owner, lab);
   });
   await until(`node ${owner.id} is ready`, async () => {
     const { status } = await request(owner, "/readyz?copies=whole");
@@ -92,10 +96,11 @@ async function stopOwner(
 
 Deno.test(`${STOP_COUNT} stops of a webhook's owner repeat no post`, async () => {
   await withNetLab(3, async (lab) => {
-    await using receiver = new Receiver({ hostname: lab.hostIp });
+    await using receiver = new Receiver(lab.hostIp);
     receiver.status = 200;
     await lab.startProxies();
-    await withCluster({ addresses: lab.addresses }, async (cluster) => {
+    await withNodes({ addresses: lab.addresses }, async (cluster) => {
+      await Promise.all(cluster.nodes.map((node) => start(node, lab)));
       await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
       const senders = new Senders();
       const arrived = receiver.numbers("hooks");

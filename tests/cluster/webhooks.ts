@@ -16,22 +16,26 @@ export class Receiver implements AsyncDisposable {
   /** If set, a request without this header gets 401. */
   authorization: string | undefined;
   readonly #numbers = new Map<string, number[]>();
-  readonly #server = Deno.serve(
-    { hostname: "127.0.0.1", port: 0, onListen: () => {} },
-    async (request) => {
-      const text = await request.text();
-      const given = request.headers.get("authorization");
-      if (given !== (this.authorization ?? given)) return new Response(null, { status: 401 });
-      const status = this.status === 400 && !text.includes("bad") ? 200 : this.status;
-      const records: { n: number }[] = status === 200 ? JSON.parse(text || "[]") : [];
-      if (records.some(({ n }) => n > this.limit)) return new Response(null, { status: 503 });
-      this.numbers(new URL(request.url).pathname.slice(1)).push(...records.map(({ n }) => n));
-      return new Response(null, { status });
-    },
-  );
+  readonly #server: Deno.HttpServer<Deno.NetAddr>;
+
+  constructor(hostname = "127.0.0.1") {
+    this.#server = Deno.serve({ hostname, port: 0, onListen: () => {} }, (it) => this.#answer(it));
+  }
+
+  async #answer(request: Request): Promise<Response> {
+    const text = await request.text();
+    const given = request.headers.get("authorization");
+    if (given !== (this.authorization ?? given)) return new Response(null, { status: 401 });
+    const status = this.status === 400 && !text.includes("bad") ? 200 : this.status;
+    const records: { n: number }[] = status === 200 ? JSON.parse(text || "[]") : [];
+    if (records.some(({ n }) => n > this.limit)) return new Response(null, { status: 503 });
+    this.numbers(new URL(request.url).pathname.slice(1)).push(...records.map(({ n }) => n));
+    return new Response(null, { status });
+  }
 
   url(name: string): string {
-    return `http://127.0.0.1:${this.#server.addr.port}/${name}`;
+    const { hostname, port } = this.#server.addr;
+    return `http://${hostname}:${port}/${name}`;
   }
 
   numbers(name: string): number[] {

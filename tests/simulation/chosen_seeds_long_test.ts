@@ -1,7 +1,7 @@
 // Runs of the simulators with orderly stops, and seeds that have found a bug.
 
 import assert from "node:assert/strict";
-import { explain, sweepBalance, sweepOrderly, sweepSources } from "./mod.ts";
+import { explain, sweepBalance, sweepOrderly, sweepSources, sweepStops } from "./mod.ts";
 
 Deno.test("a cluster evens out its work, without a repeat or a refused push", async () => {
   const { failures } = await sweepBalance({ from: 7, to: 7 });
@@ -12,6 +12,13 @@ Deno.test("a single node that becomes a cluster repeats no post", async () => {
   const { failures } = await sweepBalance({ from: 32, to: 32 });
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
+
+for (const [seed, nodes] of [[6, "three"], [11, "five"]] as const) {
+  Deno.test(`a stop beside a paused holder repeats no post, on ${nodes} nodes`, async () => {
+    const { failures } = await sweepStops({ from: seed, to: seed });
+    assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+  });
+}
 
 for (const simulator of ["records", "edits", "sources"] as const) {
   Deno.test(`orderly runs repeat no confirmed record: ${simulator}`, async () => {

@@ -134,7 +134,9 @@ export class Departures {
     const { id, partition } = departure;
     if (getOwnership(plane.localState, id).epoch !== id.epoch || mustStay(id)) return "stay";
     const facts = this.#observe(departure, hasOpenWrites);
-    const step = partition.isFetching && cause !== "stop" ? "drain" : nextDepartureStep(cause, facts);
+    const step = partition.isFetching && cause !== "stop"
+      ? "drain"
+      : nextDepartureStep(cause, facts);
     if (step === "stay") return step;
     if (partition.departure === undefined) partition.stopSource?.();
     partition.departure = step === "drain" ? "draining" : step === "leave" ? "resting" : "halted";

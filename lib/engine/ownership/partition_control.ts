@@ -194,7 +194,11 @@ export class PartitionControl {
   }
 
   /** Gives up partitions that may have records here, which then have to be handed over. */
-  async #giveUp(owned: readonly PartitionEpoch[], isForced: boolean, options: CallOptions = {}): Promise<void> {
+  async #giveUp(
+    owned: readonly PartitionEpoch[],
+    isForced: boolean,
+    options: CallOptions = {},
+  ): Promise<void> {
     const { plane, roles, storeRead, abortCalls } = this.options;
     if (isForced) await storeRead();
     // Fencing an epoch that has ended meanwhile would also end the next one.

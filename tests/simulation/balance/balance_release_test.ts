@@ -1,11 +1,17 @@
-// `deno task sim --balance --seeds=FROM..TO` runs other seeds, and so does `--placement`.
+// `deno task sim --balance --seeds=FROM..TO` runs other seeds, and so do `--stops` and `--placement`.
 
 import assert from "node:assert/strict";
-import { explain, freshSeeds, sweepBalance, sweepPlacement } from "../mod.ts";
+import { explain, freshSeeds, sweepBalance, sweepPlacement, sweepStops } from "../mod.ts";
 import { simulateScale } from "./scale.ts";
 
 Deno.test("the work evens out after each change, without a repeat or a refused push", async () => {
   const { failures, missing } = await sweepBalance(freshSeeds(10));
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+  assert.deepEqual(missing, []);
+});
+
+Deno.test("a stop of a webhook's owner repeats no post", async () => {
+  const { failures, missing } = await sweepStops(freshSeeds(40));
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
   assert.deepEqual(missing, []);
 });

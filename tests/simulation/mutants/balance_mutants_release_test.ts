@@ -3,7 +3,7 @@ import { BALANCE_LIMITS } from "../../../lib/base/mod.ts";
 import { Departures } from "../../../lib/engine/ownership/departures.ts";
 import { SourceManager } from "../../../lib/engine/mod.ts";
 import { BALANCE_CHECKS } from "../balance/oracle.ts";
-import { simulateBalance } from "../mod.ts";
+import { simulateBalance, simulateStops } from "../mod.ts";
 import { findSeed } from "./find_seed.ts";
 import { patch, patchValue } from "./mutant.ts";
 
@@ -19,13 +19,26 @@ const BUGS = [{
   name: "a partition moves before it is at rest",
   checks: [BALANCE_CHECKS.once],
   apply: () => patch(Departures.prototype, "run", () => (it) => it.leave(it.partitions, false)),
+}, {
+  name: "a stop keeps its idempotency keys",
+  checks: [BALANCE_CHECKS.once],
+  simulate: simulateStops,
+  apply: () =>
+    patch(
+      Departures.prototype,
+      "run",
+      (original) =>
+        function (this: Departures, { heirsOf: _, ...request }) {
+          return original.call(this, request);
+        },
+    ),
 }];
 
-for (const { name, checks, apply } of BUGS) {
+for (const { name, checks, apply, simulate = simulateBalance } of BUGS) {
   Deno.test(`the simulator finds the bug: ${name}`, async () => {
     const seed = await findSeed(name, 40, async (seed) => {
       const undo = apply();
-      const { violation } = await simulateBalance(seed).finally(undo);
+      const { violation } = await simulate(seed).finally(undo);
       return checks.some((check) => check === violation?.invariant);
     });
     assert.ok(seed !== undefined, "not found with the seeds that pass without it");

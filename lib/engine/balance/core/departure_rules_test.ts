@@ -35,6 +35,12 @@ for (const [name, facts, balance, eviction] of CASES) {
   });
 }
 
+Deno.test("a node that stops keeps only a backlog that a sink has begun", () => {
+  const backlogs = ["none", "untouched", "begun"] as const;
+  const steps = backlogs.map((backlog) => nextDepartureStep("stop", { ...FLOWING, backlog }));
+  assert.deepEqual(steps, ["leave", "leave", "stay"]);
+});
+
 Deno.test("a blocked partition is rescued only with a backlog that no sink has", () => {
   const next = (facts: Partial<DepartureFacts>) =>
     nextDepartureStep("rescue", { ...FLOWING, delivery: "blocked", ...facts });
