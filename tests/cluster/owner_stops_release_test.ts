@@ -8,7 +8,9 @@ import { NO_FAULT } from "../support/network/tcp_proxy.ts";
 import { sleep, until } from "../support/until.ts";
 import { applyPipelines, pipelineWhen, Receiver, request, whenFinished } from "./webhooks.ts";
 
-const STOP_COUNT = Number(Deno.env.get("OWNER_STOPS") ?? 20);
+/** Stops per test, which has a time limit. */
+const STOP_COUNT = 20;
+const ALL_STOPS = Number(Deno.env.get("OWNER_STOPS") ?? STOP_COUNT);
 const SENDER_COUNT = 12;
 
 type Fault = { readonly delayMs: number; readonly pauseMs?: number };
@@ -94,7 +96,7 @@ async function stopOwner(
   });
 }
 
-Deno.test(`${STOP_COUNT} stops of a webhook's owner repeat no post`, async () => {
+async function stopRepeatedly(): Promise<void> {
   await withNetLab(3, async (lab) => {
     await using receiver = new Receiver(lab.hostIp);
     receiver.status = 200;
@@ -117,4 +119,9 @@ Deno.test(`${STOP_COUNT} stops of a webhook's owner repeat no post`, async () =>
       console.log(`${STOP_COUNT} stops, ${arrived.length} posts, each once`);
     });
   });
-});
+}
+
+for (let last = STOP_COUNT; last <= ALL_STOPS; last += STOP_COUNT) {
+  const name = `stops ${last - STOP_COUNT + 1} to ${last} of a webhook's owner repeat no post`;
+  Deno.test(name, stopRepeatedly);
+}
