@@ -302,10 +302,19 @@ retention:
 
 # Notifications of problems. Give all nodes the same values.
 alerts:
-  # URL that gets a POST when a problem has lasted alerts.after, and when it ends. An incoming
-  # webhook of Slack or Mattermost shows the message. A job posts if it fails.
+  # URL that gets a POST when a problem has lasted alerts.after, and when it ends. A job posts if it
+  # fails.
   # Allowed: empty, or a URL with http:// or https://
   url: ""
+
+  # Body that alerts.url gets. With auto, the URL selects it, and an unknown URL gets json. The
+  # formats are json, slack, mattermost, google_chat, discord, teams, ntfy, pagerduty, alertmanager.
+  # Allowed: auto, or a format that "help alerts" lists
+  format: auto
+
+  # Integration key of PagerDuty.
+  # Allowed: empty, or a key of 32 characters
+  routing_key: ""
 
   # Time for which a problem must last before it is announced. It should be longer than the restart
   # of a node.

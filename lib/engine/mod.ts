@@ -73,7 +73,7 @@ export { decodeRecordId, encodeFullRecordId, encodeRecordId } from "../model/rec
 export { departWorker } from "./all_nodes/worker_departure.ts";
 export type { ClusterProblems } from "./all_nodes/cluster_problems.ts";
 export { findRepeats } from "./problems/pipeline_problems.ts";
-export { createAlertMessage } from "./alerts/alert_message.ts";
-export { callReceiver } from "./alerts/call_receiver.ts";
+export { toAnnounced } from "./alerts/alert_message.ts";
+export { AlertReceiver } from "./alerts/alert_receiver.ts";
 export { Notifier } from "./alerts/notifier.ts";
 export { findDiskProblems } from "./problems/disk_problems.ts";

@@ -1,5 +1,6 @@
 import { parseDuration } from "../mod.ts";
 import { type NodeId, nodeId } from "../mod.ts";
+import type { AlertFormatName } from "./alerts.ts";
 import { type Address, publicHostOf } from "./address.ts";
 import type { Network } from "./network.ts";
 import { DEFAULT_HTTP_ADDR, type ValidSettings } from "./schema.ts";
@@ -110,6 +111,9 @@ export type Config = {
   };
   readonly alerts: {
     readonly url: string | undefined;
+    /** Undefined if the URL selects it. */
+    readonly format: AlertFormatName | undefined;
+    readonly routingKey: string;
     readonly afterMs: number;
     readonly heartbeatUrl: string | undefined;
   };
@@ -206,6 +210,8 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     },
     alerts: {
       url: alerts.url || undefined,
+      format: alerts.format === "auto" ? undefined : alerts.format,
+      routingKey: alerts.routing_key,
       afterMs: parseDuration(alerts.after),
       heartbeatUrl: alerts.heartbeat_url || undefined,
     },

@@ -5,6 +5,7 @@
  * process nor the disk.
  */
 export { type Address, isHostName, isLoopback, isUnspecified, parseAddress } from "./address.ts";
+export { type AlertFormatName, PAGERDUTY_URL } from "./alerts.ts";
 export { closestMatch, didYouMean } from "./closest_match.ts";
 export type { Config, DnsConfig } from "./config.ts";
 export {

@@ -73,7 +73,13 @@ Deno.test("only the node id is required", () => {
     sidecars: { heartbeatIntervalSecs: 10 },
     limits: { maxStateBytes: 1_073_741_824, memoryThreshold: 0.85 },
     retention: { filesMs: 604_800_000, groupOffsetsMs: 0, expiredTokensMs: 604_800_000 },
-    alerts: { url: undefined, afterMs: 60_000, heartbeatUrl: undefined },
+    alerts: {
+      url: undefined,
+      format: undefined,
+      routingKey: "",
+      afterMs: 60_000,
+      heartbeatUrl: undefined,
+    },
     log: { level: "info", format: "text" },
   });
 });
@@ -92,6 +98,14 @@ Deno.test("the HTTP address can be changed or disabled", () => {
     const [error = ""] = errorsOf(resolve({ args }));
     assert.match(error, /^http\.listen_addr = .*: must be empty, or host:port/);
   }
+});
+
+Deno.test("PagerDuty needs a routing key, which no error shows", () => {
+  const env = { CONVEYOR_ALERTS__URL: "https://events.eu.pagerduty.com/v2/enqueue" };
+  const withKey = (key: string) => ({ env: { ...env, CONVEYOR_ALERTS__ROUTING_KEY: key } });
+  assert.match(errorsOf(resolve({ env })).join(), /alerts.routing_key.*is required for PagerDuty/);
+  assert.match(errorsOf(resolve(withKey("hidden"))).join(), /\(secret\).*32 characters/);
+  assert.equal(configOf(withKey("0".repeat(32))).alerts.routingKey, "0".repeat(32));
 });
 
 Deno.test("the configuration is deeply frozen", () => {

@@ -4,6 +4,7 @@
  */
 import * as z from "zod";
 import { formatDuration, PROBLEM_LIMITS } from "../mod.ts";
+import { ALERT_FORMAT_NAMES, lacksRoutingKey } from "./alerts.ts";
 import { isUnspecified } from "./address.ts";
 import { CONFIG_LIMITS } from "./limits.ts";
 import { checkFiles, findOpenAddresses, isDnsOpen } from "./security.ts";
@@ -21,6 +22,7 @@ import {
   oneOf,
   optionalAddress,
   peers,
+  routingKey,
   secret,
   webhookUrl,
 } from "./setting_types.ts";
@@ -353,8 +355,18 @@ const retention = z.strictObject({
 const alerts = z.strictObject({
   url: webhookUrl().default("").meta({
     description: "URL that gets a POST when a problem has lasted alerts.after, and when it ends",
-    details:
-      "An incoming webhook of Slack or Mattermost shows the message. A job posts if it fails.",
+    details: "A job posts if it fails.",
+    isSecret: true,
+  }),
+  format: oneOf(["auto", ...ALERT_FORMAT_NAMES], 'auto, or a format that "help alerts" lists')
+    .default("auto").meta({
+      description: "Body that alerts.url gets",
+      details: `With auto, the URL selects it, and an unknown URL gets json. The formats are ${
+        ALERT_FORMAT_NAMES.join(", ")
+      }.`,
+    }),
+  routing_key: routingKey().default("").meta({
+    description: "Integration key of PagerDuty",
     isSecret: true,
   }),
   after: duration(CONFIG_LIMITS.alertsAfterMs).default(formatDuration(PROBLEM_LIMITS.afterMs)).meta(
@@ -397,6 +409,12 @@ export const configSchema = z.strictObject({
   const report = (path: string, message: string) =>
     issues.push({ code: "custom", input: settings, path: path.split("."), message, params: RULE });
   for (const { path, message } of checkFiles(settings.tls)) report(path, message);
+  if (lacksRoutingKey(settings.alerts)) {
+    report(
+      "alerts.routing_key",
+      "is required for PagerDuty; set it to the key of an Events API v2 integration",
+    );
+  }
   if (settings.security.insecure) return;
   for (const { path, remedy } of findOpenAddresses(settings)) {
     report(path, `gives everyone on the network full access; ${remedy}, or allow it: --insecure`);

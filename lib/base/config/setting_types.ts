@@ -29,8 +29,8 @@ export const integer = ({ min, max }: Range): z.ZodInt =>
 
 export const oneOf = <const T extends readonly [string, ...string[]]>(
   values: T,
-): z.ZodEnum<z.core.util.ToEnum<T[number]>> =>
-  allows(z.enum(values), `one of ${values.join(", ")}`);
+  allowed = `one of ${values.join(", ")}`,
+): z.ZodEnum<z.core.util.ToEnum<T[number]>> => allows(z.enum(values), allowed);
 
 export const fraction = (
   { above, max }: { readonly above: number; readonly max: number },
@@ -114,6 +114,9 @@ export const webhookUrl = (): z.ZodString =>
     z.string().refine((it) => it === "" || /^https?:$/.test(URL.parse(it)?.protocol ?? "")),
     "empty, or a URL with http:// or https://",
   );
+
+export const routingKey = (): z.ZodString =>
+  allows(z.string().regex(/^(\w{32})?$/), "empty, or a key of 32 characters");
 
 export const duration = ({ min, max }: Range): z.ZodString =>
   allows(

@@ -33,7 +33,17 @@ export const ALERT_LIMITS = {
   perMessage: 1_000,
   /** Characters of the text of one problem. */
   textLength: 500,
-  /** Problems per code, and characters, that a chat shows. */
   chatLinesPerCode: 3,
-  chatLength: 3_500,
+  /** Slack splits a message at 4,000 characters, and ntfy makes an attachment of 4,096 bytes. */
+  chatBytes: 3_500,
+  discordBytes: 2_000,
+  /** Each line is an element of the card, and Teams takes 28 KB. */
+  cardLines: 60,
+  /** Requests per half of `alerts.after`. PagerDuty takes about 120 per minute. */
+  requestsPerRound: 50,
+  /** The start of a problem that was refused is sent again after this many times `alerts.after`. */
+  refusedFactor: 10,
+  /** Alertmanager gets open alerts again at this interval, and ends them after `expiryMs` without that. */
+  resendMs: 60_000,
+  expiryMs: 300_000,
 } as const;

@@ -139,8 +139,8 @@ export const CLUSTER_CODES = {
   alerts_failing: {
     effect: "stalled",
     meaning:
-      "A request to `alerts.url` or `alerts.heartbeat_url` has failed. The node keeps trying.",
-    remedy: "check the setting and its receiver",
+      "A request to `alerts.url` or `alerts.heartbeat_url` has failed, or the receiver has refused a message. The node keeps trying.",
+    remedy: "check the settings in alerts, and the receiver",
     quotesNoRecord: true,
   },
   alerts_not_set: {

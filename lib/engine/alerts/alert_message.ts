@@ -1,9 +1,11 @@
-/** The JSON that `alerts.url` gets. */
+/** The text and the JSON of a message. */
+import { Buffer } from "node:buffer";
 import {
   ALERT_LIMITS,
   formatPlace,
   formatProblem,
   groupProblems,
+  type Millis,
   type Problem,
   type ProblemJson,
   toProblemJson,
@@ -14,8 +16,16 @@ export type AlertSender =
   | { readonly cluster: string; readonly node: number }
   | { readonly job: string; readonly host: string; readonly exit_code: number };
 
+/** What one request says. The problems have the form of `toAnnounced`. */
+export type Announcement = {
+  readonly sender: AlertSender;
+  readonly started: readonly Problem[];
+  readonly ended: readonly Problem[];
+  readonly wall: Millis;
+};
+
 export type AlertMessage = AlertSender & {
-  /** What Slack and Mattermost show. */
+  /** A chat that takes the webhooks of Slack shows this field. */
   readonly text: string;
   readonly problems: readonly (ProblemJson & { readonly state: "started" | "ended" })[];
   /** The number of problems beyond the limit of a message. */
@@ -31,43 +41,61 @@ export function toAnnounced(problem: Problem): Problem {
   return { ...rest, key: undefined, text: shorten(text, ALERT_LIMITS.textLength) };
 }
 
-export function createAlertMessage(
-  sender: AlertSender,
-  started: readonly Problem[],
-  ended: readonly Problem[],
-): AlertMessage {
-  const starts = groupProblems(started.map(toAnnounced));
-  const ends = groupProblems(ended.map(toAnnounced));
-  const problems = [
-    ...starts.flat().map((it) => ({ state: "started" as const, ...toProblemJson(it) })),
-    ...ends.flat().map((it) => ({ state: "ended" as const, ...toProblemJson(it) })),
-  ];
-  const lines = [
-    ..."job" in sender ? [`${sender.job} on ${sender.host}`] : [],
-    ...starts.flatMap((group) => [
-      `${group[0].effect}: ${group[0].code}`,
-      ...listFirst(group, formatProblem),
-      `  remedy: ${group[0].remedy}`,
-    ]),
-    ...ends.flatMap((group) => [`ended: ${group[0].code}`, ...listFirst(group, formatPlace)]),
-  ];
-  const block = shorten(lines.map(toInertText).join("\n"), ALERT_LIMITS.chatLength);
+export function createAlertMessage(announcement: Announcement): AlertMessage {
+  const { sender, started, ended } = announcement;
+  const toJson = (all: readonly Problem[], state: "started" | "ended") =>
+    groupProblems(all).flat().map((it) => ({ state, ...toProblemJson(it) }));
+  const problems = [...toJson(started, "started"), ...toJson(ended, "ended")];
   return {
-    text: `${formatTitle(sender, started.length, ended.length)}\n\`\`\`\n${block}\n\`\`\``,
+    text: formatChatText(announcement),
     ...sender,
     problems: problems.slice(0, ALERT_LIMITS.perMessage),
     omitted: Math.max(0, problems.length - ALERT_LIMITS.perMessage),
   };
 }
 
-function formatTitle(sender: AlertSender, startedCount: number, endedCount: number): string {
+/** The title, and the details in a code block. */
+export function formatChatText(
+  announcement: Announcement,
+  maxBytes: number = ALERT_LIMITS.chatBytes,
+): string {
+  const head = `${formatTitle(announcement)}\n\`\`\`\n`;
+  const tail = "\n```";
+  return head + formatDetails(announcement, maxBytes - Buffer.byteLength(head + tail)) + tail;
+}
+
+/** The title has no text of a user. */
+export function formatTitle({ sender, started, ended }: Announcement): string {
   if ("job" in sender) return `Conveyor job failed with exit code ${sender.exit_code}`;
-  const counts = ([[startedCount, "started"], [endedCount, "ended"]] as const)
+  const counts = ([[started.length, "started"], [ended.length, "ended"]] as const)
     .filter(([count]) => count > 0)
     .map(([count, verb]) => `${count} ${count === 1 ? "problem" : "problems"} ${verb}`);
   return `Conveyor cluster ${sender.cluster || "(not formed)"}: ${counts.join(", ")}${
-    startedCount > 0 ? '; "get problems" has the details' : ""
+    started.length > 0 ? '; "get problems" has the details' : ""
   }`;
+}
+
+export function formatDetails({ sender, started, ended }: Announcement, maxBytes: number): string {
+  const lines = [
+    ..."job" in sender ? [`${sender.job} on ${sender.host}`] : [],
+    ...groupProblems(started).flatMap((group) => [
+      `${group[0].effect}: ${group[0].code}`,
+      ...listFirst(group, formatProblem),
+      `  remedy: ${group[0].remedy}`,
+    ]),
+    ...groupProblems(ended).flatMap((group) => [
+      `ended: ${group[0].code}`,
+      ...listFirst(group, formatPlace),
+    ]),
+  ];
+  return shortenToBytes(lines.map(toInertText).join("\n"), maxBytes);
+}
+
+/** Cuts between two characters. */
+export function shortenToBytes(text: string, maxBytes: number): string {
+  if (Buffer.byteLength(text) <= maxBytes) return text;
+  const room = new Uint8Array(maxBytes - Buffer.byteLength("…"));
+  return `${text.slice(0, new TextEncoder().encodeInto(text, room).read)}…`;
 }
 
 function listFirst(group: readonly Problem[], format: (problem: Problem) => string): string[] {
@@ -77,7 +105,7 @@ function listFirst(group: readonly Problem[], format: (problem: Problem) => stri
 }
 
 /** Slack reads `<…>` and makes links of addresses even in a code block, and a backtick would end the block. */
-function toInertText(line: string): string {
+export function toInertText(line: string): string {
   return line
     .replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ")
     .replaceAll(/[<>`&]/g, (character) => LOOKALIKES[character] ?? "")

@@ -2,7 +2,6 @@ import {
   ALERT_LIMITS,
   type Clock,
   ConveyorError,
-  createProblem,
   messageOf,
   type Millis,
   type NodeId,
@@ -12,17 +11,17 @@ import {
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
+import type { Config } from "../../base/config/mod.ts";
 import { describeNoMajority } from "../problems/node_problems.ts";
-import { type AlertMessage, createAlertMessage, toAnnounced } from "./alert_message.ts";
-import { AlertSchedule } from "./alert_schedule.ts";
+import { AlertChannel } from "./alert_channel.ts";
+import { toAnnounced } from "./alert_message.ts";
+import { AlertReceiver } from "./alert_receiver.ts";
 import { alertsInMemory, type AlertStore, replicatedAlerts } from "./alert_store.ts";
-import { callReceiver } from "./call_receiver.ts";
+import { type CallContext, callReceiver } from "./call_receiver.ts";
+import { FailedCalls } from "./failed_calls.ts";
 import { isEndUnproven } from "./unproven_ends.ts";
 
-export type NotifierOptions = {
-  readonly url: string | undefined;
-  readonly heartbeatUrl: string | undefined;
-  readonly afterMs: Millis;
+export type NotifierOptions = Config["alerts"] & Pick<CallContext, "fetch"> & {
   readonly nodeId: NodeId;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -40,31 +39,31 @@ export type Membership = {
   readonly listProblems?: () => Promise<readonly Problem[]>;
 };
 
-type Setting = "alerts.url" | "alerts.heartbeat_url";
-
-type Channel = { readonly schedule: AlertSchedule; readonly store: AlertStore };
-
 /** The leader announces the problems of the cluster. Any node announces that it has no majority. */
 export class Notifier {
   readonly #stopping = new AbortController();
   readonly #startedAt: Millis;
-  readonly #own: Channel;
-  #membership: Membership | undefined;
+  readonly #context: CallContext;
+  readonly #failures: FailedCalls;
+  /** Undefined without `alerts.url`. */
+  readonly #own: AlertChannel | undefined;
   /** Only while this node is the leader. */
-  #cluster: Channel | undefined;
-  /** The failure of the latest request, by setting. */
-  readonly #failures = new Map<Setting, Problem>();
-  #sentAt = -Infinity;
+  #cluster: AlertChannel | undefined;
+  #membership: Membership | undefined;
+  #isLeading = false;
   #beatAt = -Infinity;
 
   constructor(private readonly options: NotifierOptions) {
-    this.#startedAt = options.clock.monotonic();
-    this.#own = { schedule: new AlertSchedule(options.afterMs), store: alertsInMemory() };
+    const { clock, timers, fetch } = options;
+    this.#startedAt = clock.monotonic();
+    this.#context = { timers, fetch, stopping: this.#stopping.signal };
+    this.#failures = new FailedCalls(options);
+    this.#own = this.#openChannel(alertsInMemory());
     if ((options.url ?? options.heartbeatUrl) !== undefined) void this.#run();
   }
 
   get problems(): Problem[] {
-    return [...this.#failures.values()];
+    return this.#failures.problems;
   }
 
   attach(membership: Membership): void {
@@ -95,84 +94,47 @@ export class Notifier {
     return Math.max(min, Math.min(max, afterMs / checksPerAfter), scaledMs);
   }
 
+  #openChannel(store: AlertStore): AlertChannel | undefined {
+    const { url } = this.options;
+    if (url === undefined) return undefined;
+    const receiver = new AlertReceiver({ ...this.options, url }, this.#context);
+    return new AlertChannel({ ...this.options, store, receiver, failures: this.#failures });
+  }
+
   async #check(): Promise<void> {
-    const { nodeId, url, afterMs, clock } = this.options;
-    const { plane, listProblems } = this.#membership ?? {};
+    const { nodeId, clock } = this.options;
+    const { plane, listProblems, clusterId = "" } = this.#membership ?? {};
     const leader = plane?.leadership.leader;
-    if (leader !== nodeId && this.#cluster !== undefined) {
+    if (leader !== nodeId && this.#isLeading) {
+      this.#isLeading = false;
       this.#cluster = undefined;
       this.#failures.clear();
     }
+    this.#failures.forgetObsolete();
     const isStarting = clock.monotonic() - this.#startedAt < ALERT_LIMITS.startMs;
-    const lacksMajority = leader === undefined && !isStarting;
-    await this.#announce(this.#own, lacksMajority ? [describeNoMajority(nodeId)] : []);
+    const own = leader === undefined && !isStarting ? [describeNoMajority(nodeId)] : [];
+    await this.#own?.announce(clusterId, own.map(toAnnounced));
     if (plane === undefined || listProblems === undefined) return;
     if (leader !== nodeId || !plane.versionGate.isOpen) return;
-    this.#cluster ??= { schedule: new AlertSchedule(afterMs), store: replicatedAlerts(plane) };
-    if (url !== undefined) {
-      await this.#announce(this.#cluster, (await listProblems()).filter(isAnnounced));
-    }
+    this.#isLeading = true;
+    this.#cluster ??= this.#openChannel(replicatedAlerts(plane));
+    await this.#cluster?.announce(
+      clusterId,
+      (await listProblems()).filter(isAnnounced).map(toAnnounced),
+      (problem, seenAt) => isEndUnproven(plane.localState, problem, seenAt, clock.wall()),
+    );
     await this.#beat();
   }
 
-  /** A start is stored before it is sent, so that it outlasts a failing receiver and this leader. */
-  async #announce({ schedule, store }: Channel, problems: readonly Problem[]): Promise<void> {
-    const { url, clock, afterMs, nodeId: node } = this.options;
-    const { plane, clusterId: cluster = "" } = this.#membership ?? {};
-    if (url === undefined) return;
-    const open = await store.read();
-    const monotonic = clock.monotonic();
-    const wall = clock.wall();
-    const due = schedule.observe({
-      problems: problems.map(toAnnounced),
-      open,
-      monotonic,
-      wall,
-      isEndUnproven: (problem, seenAt) =>
-        plane !== undefined && isEndUnproven(plane.localState, problem, seenAt, wall),
-    });
-    await store.update(due.started, []);
-    const unsent = [...open.values().filter((it) => !it.isSent), ...due.started];
-    if (unsent.length + due.ended.length === 0 || monotonic - this.#sentAt < afterMs / 2) return;
-    this.#sentAt = monotonic;
-    const message = createAlertMessage(
-      { cluster, node },
-      unsent.map((it) => it.problem),
-      due.ended.map((it) => it.problem),
-    );
-    if (!await this.#call("alerts.url", url, message)) return;
-    await store.update(unsent.map((it) => ({ ...it, isSent: true })), due.ended.map((it) => it.id));
-  }
-
-  /** The heartbeat also stops while alerts fail, since nothing else could report that. */
+  /** The heartbeat also stops while `alerts.url` cannot be reached, since nothing else could report that. */
   async #beat(): Promise<void> {
     const { heartbeatUrl, clock, afterMs } = this.options;
-    // A message that has failed is obsolete once it is no longer retried.
-    if (clock.monotonic() - this.#sentAt > 2 * afterMs + ALERT_LIMITS.requestMs) {
-      this.#failures.delete("alerts.url");
-    }
-    if (heartbeatUrl === undefined || this.#failures.has("alerts.url")) return;
+    if (heartbeatUrl === undefined || this.#failures.has("unreachable")) return;
     if (clock.monotonic() - this.#beatAt < afterMs) return;
     this.#beatAt = clock.monotonic();
-    await this.#call("alerts.heartbeat_url", heartbeatUrl, undefined);
-  }
-
-  async #call(key: Setting, url: string, message: AlertMessage | undefined): Promise<boolean> {
-    const { timers, clock, logger } = this.options;
-    const { signal } = this.#stopping;
-    signal.throwIfAborted();
-    const failure = await callReceiver(url, message, timers, signal);
-    if (failure === undefined) {
-      this.#failures.delete(key);
-      return true;
-    }
-    signal.throwIfAborted();
-    const before = this.#failures.get(key);
-    const text = `cannot call ${key}: ${failure}`;
-    if (before === undefined) logger.warn(`${text}; retrying`);
-    const since = before?.since ?? clock.wall();
-    this.#failures.set(key, createProblem("alerts_failing", { key, since, text }));
-    return false;
+    const failure = await callReceiver(heartbeatUrl, undefined, this.#context);
+    if (failure === undefined) this.#failures.delete("heartbeat");
+    else this.#failures.add("heartbeat", failure.reason);
   }
 }
 

@@ -5,6 +5,7 @@ export const ENGINE: Layers = {
     purpose: "Accepts records, stores them and delivers them to services",
     folders: [
       "base",
+      "base/config",
       "base/credentials",
       "base/memory",
       "base/private_files",

@@ -1,6 +1,7 @@
 import { ALERT_LIMITS, type Problem } from "../../../base/mod.ts";
+import type { Config } from "../../../base/config/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import { callReceiver, createAlertMessage } from "../../../engine/mod.ts";
+import { AlertReceiver, toAnnounced } from "../../../engine/mod.ts";
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
@@ -13,25 +14,30 @@ export async function postFailure(
   exitCode: number,
   problems: readonly Problem[],
 ): Promise<void> {
-  const url = invocation.dryRun ? undefined : findUrl(invocation, io);
-  if (url === undefined) return;
+  const settings = invocation.dryRun ? undefined : findSettings(invocation, io);
+  if (settings?.url === undefined) return;
+  const receiver = new AlertReceiver({ ...settings, url: settings.url }, { timers: io.timers });
   const serious = problems.filter(({ effect }) => effect !== "advice");
   const shown = serious.length > 0 ? serious : problems;
   const sender = { job: nameOf(invocation), host: Deno.hostname(), exit_code: exitCode };
-  const message = createAlertMessage(sender, shown, []);
-  let failure = await callReceiver(url, message, io.timers);
-  for (const pauseMs of ALERT_LIMITS.jobRetryMs) {
-    if (failure === undefined) break;
-    await sleep(io.timers, pauseMs);
-    failure = await callReceiver(url, message, io.timers);
+  const started = shown.map(toAnnounced);
+  for (const part of receiver.split({ sender, started, ended: [], wall: io.clock.wall() })) {
+    let failure = await receiver.send(part);
+    for (const pauseMs of ALERT_LIMITS.jobRetryMs) {
+      if (failure === undefined || failure.isRefusal) break;
+      await sleep(io.timers, pauseMs);
+      failure = await receiver.send(part);
+    }
+    if (failure !== undefined) {
+      return io.err(`warning: cannot call alerts.url: ${failure.reason}\n`);
+    }
   }
-  if (failure !== undefined) io.err(`warning: cannot call alerts.url: ${failure}\n`);
 }
 
 /** The job itself reports invalid settings. */
-function findUrl(invocation: Invocation, io: Io): string | undefined {
+function findSettings(invocation: Invocation, io: Io): Config["alerts"] | undefined {
   try {
-    return readConfig(invocation, io).alerts.url;
+    return readConfig(invocation, io).alerts;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return undefined;
