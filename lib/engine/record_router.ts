@@ -276,6 +276,7 @@ export class RecordRouter {
     });
     this.deadLetters = new DeadLetterManager({
       ...{ ...common, onStored },
+      countRecoveries: () => copies.driver.letterChangeCount,
       keepReplayed: (letter) => copies.keepReplayed(letter),
       onDiscarded: (letters) => {
         if (!copies.hasTombstones) return;
@@ -428,6 +429,7 @@ export class RecordRouter {
     this.#unwatchState();
     this.#unwatchOwnership();
     this.#leftovers.stop();
+    this.deadLetters.stop();
     this.intake.stop();
     this.#repair.stop();
     this.copies.claims.stop();

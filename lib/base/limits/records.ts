@@ -190,6 +190,10 @@ export const DELIVERY_LIMITS = {
   deadLettersWithReason: 1_000,
   /** Dead letters that a page may search for ids. */
   deadLettersPerScan: 10_000,
+  /** Dead letters of a stage in the index that finds them by id, at 16 bytes each. Later ones are searched. */
+  indexedLetters: 2_000_000,
+  /** How long that index stays after a request. */
+  letterIndexMs: 30_000,
   /** Record ids per request. */
   replayIds: 10_000,
   /** Time for other nodes to report the status of their records. */

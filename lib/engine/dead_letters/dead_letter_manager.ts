@@ -27,6 +27,7 @@ import {
   READ_COUNT,
   select,
 } from "./dead_letter_reader.ts";
+import { LetterLookup, type LetterLookupOptions } from "./letter_lookup.ts";
 import { ReasonCounter } from "./reason_counter.ts";
 import type { RecordSelection } from "./record_selection.ts";
 import { UncommittedLetters, type UncommittedLettersOptions } from "./uncommitted_letters.ts";
@@ -64,7 +65,7 @@ export type DeadLetterChange = {
   readonly next?: Pick<DeadLetterRange, "after" | "end"> | undefined;
 };
 
-export type DeadLetterManagerOptions = UncommittedLettersOptions & {
+export type DeadLetterManagerOptions = UncommittedLettersOptions & LetterLookupOptions & {
   readonly store: RecordStore;
   readonly writer: RecordWriter;
   readonly audiences: Audiences;
@@ -89,12 +90,14 @@ export class DeadLetterManager extends DeadLetterReader {
   readonly #options: DeadLetterManagerOptions;
   readonly #reasons: ReasonCounter;
   readonly #uncommitted: UncommittedLetters;
+  readonly #lookup: LetterLookup;
   readonly #lock = new Semaphore(1);
 
   constructor(options: DeadLetterManagerOptions) {
     super(options.store);
     this.#options = options;
     this.#uncommitted = new UncommittedLetters(options);
+    this.#lookup = new LetterLookup(options);
     this.#reasons = new ReasonCounter((stage) => this.read(stage, undefined), options.clock);
   }
 
@@ -195,6 +198,26 @@ export class DeadLetterManager extends DeadLetterReader {
     });
   }
 
+  stop(): void {
+    this.#lookup.clear();
+  }
+
+  /** Reads at least the dead letters that the selection matches. */
+  async *#readSelected(
+    filter: DeadLetterFilter,
+    selection: RecordSelection,
+    after: DeadLetterKey | null,
+  ): AsyncGenerator<StoredDeadLetter> {
+    if (selection.selectsAll) return yield* this.read(filter, after ?? undefined);
+    const stageIds = this.counts().filter(({ pipelineId }) => pipelineId === filter.pipelineId)
+      .map(({ stageId }) => stageId)
+      .filter((id) => [id, ""].includes(filter.stageId) && id >= (after?.stageId ?? ""));
+    for (const stageId of stageIds.sort()) {
+      const position = stageId === after?.stageId ? after.position : -1;
+      yield* this.#lookup.read({ pipelineId: filter.pipelineId, stageId }, selection, position);
+    }
+  }
+
   #warnOfOverwrites(pipelineId: string): void {
     const { spec } = this.#options.pipelines.get(pipelineId) ?? {};
     const warning = spec && findReplayHazard(spec);
@@ -204,7 +227,7 @@ export class DeadLetterManager extends DeadLetterReader {
   /** A correction must not overwrite other outputs of the same record. */
   async #checkCorrections(filter: DeadLetterFilter, selection: RecordSelection): Promise<void> {
     if (!selection.mayBeAmbiguous) return;
-    for await (const deadLetter of this.read(filter, undefined)) {
+    for await (const deadLetter of this.#readSelected(filter, selection, null)) {
       if (select(filter, selection, deadLetter) !== undefined) selection.checkAmbiguity(deadLetter);
     }
   }
@@ -234,7 +257,7 @@ export class DeadLetterManager extends DeadLetterReader {
       group = [];
       return isComplete;
     };
-    for await (const deadLetter of this.read(filter, after ?? undefined)) {
+    for await (const deadLetter of this.#readSelected(filter, selection, after)) {
       const isLimitReached = count + group.length >= limit;
       if (isLimitReached || group.length === READ_COUNT) {
         const isComplete = await changeGroup();

@@ -22,7 +22,11 @@ export type SelectedRecord<Id = Uint8Array> = {
 };
 
 type Entry = SelectedRecord<RecordId>;
+type RankedEntry = { readonly entry: Entry; readonly rank: number };
 type Letter = Pick<StoredDeadLetter, "info" | "payload">;
+
+/** What an id has beside the place of its record. Records without numbers all have the same place. */
+export type IdForm = "place" | "key" | "checksum" | "key and checksum";
 
 /**
  * Selects dead letters by the ids of their records. An id without an idempotency key matches any key,
@@ -31,25 +35,36 @@ type Letter = Pick<StoredDeadLetter, "info" | "payload">;
 export class RecordSelection {
   /** Whether a correction can match dead letters with different payloads. */
   readonly mayBeAmbiguous: boolean;
-  /** By partition and number. */
-  readonly #entries: Map<string, Entry[]>;
-  readonly #selectsAll: boolean;
+  readonly selectsAll: boolean;
+  /** The first entry with each name. */
+  readonly #entries = new Map<IdForm, Map<string, RankedEntry>>();
   /** Checksums of the payloads that corrections have matched. */
   readonly #matched = new Map<Entry, number>();
 
   /** Undefined selects all. */
   constructor(entries: readonly Entry[] | undefined) {
-    this.#selectsAll = entries === undefined;
-    this.#entries = Map.groupBy(entries ?? [], ({ id }) => placeOf(id));
+    this.selectsAll = entries === undefined;
+    for (const [rank, entry] of (entries ?? []).entries()) {
+      const form = formOf(entry);
+      const named = this.#entries.get(form) ?? new Map<string, RankedEntry>();
+      this.#entries.set(form, named);
+      const name = nameOf(form, entry.id, () => entry.checksum);
+      if (!named.has(name)) named.set(name, { entry, rank });
+    }
     this.mayBeAmbiguous = (entries ?? []).some(({ record, checksum }) =>
       record !== undefined && checksum === undefined
     );
   }
 
+  /** A dead letter is selected if `namesOf` gives it one of these names. */
+  get namesByForm(): readonly (readonly [IdForm, Iterable<string>])[] {
+    return Array.from(this.#entries, ([form, named]) => [form, named.keys()]);
+  }
+
   /** The record to go on with, empty for a damaged one; undefined if it isn't selected. */
   match(letter: Letter): Uint8Array | undefined {
     const { payload = NO_BYTES } = letter;
-    if (this.#selectsAll) return payload;
+    if (this.selectsAll) return payload;
     const found = this.#find(letter);
     if (found?.record === undefined) return found && payload;
     const { record, shape } = splitAnnotation(payload);
@@ -73,13 +88,32 @@ export class RecordSelection {
   }
 
   #find(letter: Letter): Entry | undefined {
-    const { info, payload = NO_BYTES } = letter;
-    const id = payload.length > 0 ? decodeRecordId(encodedIdOf(payload)) : idOf(info);
-    return this.#entries.get(placeOf(id))?.find((entry) =>
-      (entry.id.key.length === 0 || keyOf(entry.id) === keyOf(id)) &&
-      (entry.checksum === undefined || entry.checksum === checksumOf(letter))
-    );
+    const nameIn = namesOf(letter);
+    let first: RankedEntry | undefined;
+    for (const [form, named] of this.#entries) {
+      const found = named.get(nameIn(form));
+      if (found !== undefined && found.rank < (first?.rank ?? Infinity)) first = found;
+    }
+    return first?.entry;
   }
+}
+
+/** Returns the name of the dead letter in each form. */
+export function namesOf(letter: Letter): (form: IdForm) => string {
+  const { info, payload = NO_BYTES } = letter;
+  const id = payload.length > 0 ? decodeRecordId(encodedIdOf(payload)) : idOf(info);
+  return (form) => nameOf(form, id, () => checksumOf(letter));
+}
+
+function formOf({ id, checksum }: Entry): IdForm {
+  if (id.key.length === 0) return checksum === undefined ? "place" : "checksum";
+  return checksum === undefined ? "key" : "key and checksum";
+}
+
+function nameOf(form: IdForm, id: RecordId, getChecksum: () => number | undefined): string {
+  const key = form.includes("key") ? id.key.toHex() : "";
+  const checksum = form.includes("checksum") ? getChecksum() : "";
+  return `${id.partition} ${id.sequence} ${key} ${checksum} ${id.sourceId}`;
 }
 
 function checksumOf({ payload: record = NO_BYTES }: Letter): number {
@@ -89,12 +123,4 @@ function checksumOf({ payload: record = NO_BYTES }: Letter): number {
 /** Id of a damaged record, as lists show it. */
 function idOf(info: Uint8Array): RecordId {
   return recordIdOf(decodeDeadLetterInfo(info));
-}
-
-function placeOf({ sourceId, partition, sequence }: RecordId): string {
-  return `${partition} ${sequence} ${sourceId}`;
-}
-
-function keyOf({ key }: RecordId): string {
-  return key.toHex();
 }

@@ -53,6 +53,8 @@ export type EffectHandlers = {
 
 /** The only caller of `OwnerCore.step`. It carries out the effects, and feeds the results back. */
 export class OwnerDriver implements Copier, Roles {
+  /** How often `onLettersChanged` was called. */
+  letterChangeCount = 0;
   readonly #core = new OwnerCore();
   readonly #waiters = new Waiters();
   /** Partitions whose view may have changed. */
@@ -180,6 +182,7 @@ export class OwnerDriver implements Copier, Roles {
   onLettersChanged(): void {
     const { placement: { isOn }, start, epochs } = this.options;
     const { letters } = this.#handlers;
+    this.letterChangeCount++;
     if (!start.isRunning) return;
     this.#step({ type: "letters_changed", last: isOn ? letters.last : 0n, wantsCopies: isOn });
     if (isOn) return;
