@@ -48,11 +48,23 @@ export function formatDeadLetterIds(letters: readonly DeadRecord__Output[]): str
   });
 }
 
-export function isNamedBy({ id, checksum }: DeadLetterId, letter: DeadRecord__Output): boolean {
-  const { idempotency_key: key } = id;
-  const other = letter.record?.id;
-  return !!other && (key.length === 0 || key.equals(other.idempotency_key)) &&
-    placeOf(id) === placeOf(other) && (checksum === undefined || checksum === checksumOf(letter));
+/** Returns a function that finds the items whose ids name a dead letter, in constant time. */
+export function indexByIds<T>(
+  items: readonly T[],
+  idOf: (item: T) => DeadLetterId,
+): (letter: DeadRecord__Output) => T[] {
+  const byText = Map.groupBy(items, (item) => {
+    const { id, checksum } = idOf(item);
+    return formatRecordId(id, checksum);
+  });
+  return (letter) => {
+    const id = letter.record?.id;
+    if (!id) return [];
+    const checksum = checksumOf(letter);
+    const texts = [id, { ...id, idempotency_key: "" }]
+      .flatMap((it) => [formatRecordId(it), formatRecordId(it, checksum)]);
+    return [...new Set(texts)].flatMap((text) => byText.get(text) ?? []);
+  };
 }
 
 /** One record can be a dead letter of several stages, with another payload in each. */
@@ -67,6 +79,6 @@ export function checksumOf({ record }: DeadRecord__Output): number {
   return crc32(record?.payload ?? "");
 }
 
-export function placeOf(id: RecordId | null | undefined): string {
+function placeOf(id: RecordId | null | undefined): string {
   return id ? `${id.source_id}/${id.partition}/${id.sequence_number}` : "";
 }

@@ -63,3 +63,23 @@ Deno.test("a short id works for one record, and is refused with the full ids of 
   });
   await assert.rejects(find("web/source/0/2"), /0\/2~[\da-f]{8}, web\/source\/0\/2~[\da-f]{8}$/);
 });
+
+Deno.test("a dead letter without a number is not compared with each of many ids", async () => {
+  const letters = Array.from({ length: 300 }, (_, i) => letter(0, `key ${i}`, "posted"));
+  let readCount = 0;
+  const records = letters.map(({ record, ...rest }) => ({
+    ...rest,
+    get record() {
+      readCount++;
+      return record;
+    },
+  }));
+  const page = { records, next: "", unreachable_nodes: [] };
+  const ids = formatDeadLetterIds(letters).map((text) => parseDeadLetterId(text)!);
+  const found = await findDeadLetters(
+    { call: () => Promise.resolve(page) } as never,
+    { pipeline_id: "web", stage_id: "", reason: "", ids },
+  );
+  assert.equal(found.letters.length, letters.length);
+  assert.ok(readCount <= 10 * letters.length, `${readCount} reads`);
+});

@@ -10,8 +10,7 @@ import {
   type DeadLetterId,
   formatDeadLetterIds,
   formatRecordId,
-  isNamedBy,
-  placeOf,
+  indexByIds,
 } from "./dead_letter_ids.ts";
 
 /** Ids that the error about an ambiguous one lists. */
@@ -37,16 +36,14 @@ export async function findDeadLetters(
   { ids, ...filter }: DeadLetterSelection,
 ): Promise<FoundDeadLetters> {
   const wanted = ids.map((id) => ({ id, named: new Array<DeadRecord__Output>() }));
-  const byPlace = Map.groupBy(wanted, ({ id }) => placeOf(id.id));
+  const findWanted = indexByIds(wanted, ({ id }) => id);
   const unreachableNodes = new Set<string>();
   const request = { ...filter, ids: ids.map(({ id }) => id) };
   for (let after = ""; ids.length > 0;) {
     const page = await caller.call(loadProtos().admin.ListDeadRecords, { ...request, after });
     for (const letter of page.records) {
-      for (const { id, named } of byPlace.get(placeOf(letter.record?.id)) ?? []) {
-        if (isNamedBy(id, letter) && named.push(letter) % (LISTED_IDS + 1) === 0) {
-          checkSingle(id, named);
-        }
+      for (const { id, named } of findWanted(letter)) {
+        if (named.push(letter) % (LISTED_IDS + 1) === 0) checkSingle(id, named);
       }
     }
     for (const nodeId of page.unreachable_nodes) unreachableNodes.add(nodeId);

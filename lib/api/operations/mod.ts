@@ -14,7 +14,7 @@ export {
   formatDeadLetterIds,
   formatRecordId,
   ID_FORMAT,
-  isNamedBy,
+  indexByIds,
   parseDeadLetterId,
 } from "./dead_letter_ids.ts";
 export * from "./find_dead_letters.ts";

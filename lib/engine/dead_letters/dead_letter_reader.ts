@@ -81,9 +81,11 @@ export class DeadLetterReader {
     size: Pick<DeadLetterQuery, "limit" | "maxBytes"> = { limit: READ_COUNT },
   ): AsyncGenerator<StoredDeadLetter> {
     const { store } = this;
-    const allPipelineIds = new Set(this.counts().map(({ pipelineId }) => pipelineId));
-    const pipelineIds = [...allPipelineIds].filter((id) => pipelineId === "" || id === pipelineId);
-    for (const id of pipelineIds.sort()) {
+    // The counts have an entry for every stage, and a count of reasons reads each of them.
+    const pipelineIds = pipelineId === ""
+      ? new Set(this.counts().map(({ pipelineId }) => pipelineId))
+      : [pipelineId].filter((id) => !originOfCopy(id));
+    for (const id of [...pipelineIds].sort()) {
       if (after !== undefined && id < after.pipelineId) continue;
       let position: DeadLetterQuery["after"] = id === after?.pipelineId ? after : undefined;
       for (;;) {

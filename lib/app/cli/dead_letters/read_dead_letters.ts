@@ -3,7 +3,7 @@ import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
 import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
-import { formatRecordId, isNamedBy } from "../../../api/operations/mod.ts";
+import { formatRecordId, indexByIds } from "../../../api/operations/mod.ts";
 import type { Selection } from "./selection.ts";
 
 /** Reads dead letters page by page. Throws CommandError at the end if some can be missing, and at once if payloads are needed but hidden. */
@@ -15,6 +15,7 @@ export async function* readDeadLetters(
   const { ListDeadRecords } = loadProtos().admin;
   const { ids, search } = selection;
   const request = { ...selection, ids: ids.map(({ id }) => id) };
+  const findIds = indexByIds(ids, (id) => id);
   const unreachable = new Set<string>();
   let after = "";
   let count = 0;
@@ -27,9 +28,7 @@ export async function* readDeadLetters(
         "payloads need the role operator; a node without tokens obeys only the user who runs it",
       );
     }
-    const letters = page.records.filter((letter) =>
-      ids.length === 0 || ids.some((id) => isNamedBy(id, letter))
-    );
+    const letters = page.records.filter((letter) => ids.length === 0 || findIds(letter).length > 0);
     yield* letters;
     count += letters.length;
     for (const id of page.unreachable_nodes) unreachable.add(id);
