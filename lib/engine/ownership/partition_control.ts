@@ -154,7 +154,7 @@ export class PartitionControl {
         const late = new AbortController();
         const cancel = timers.after(COPY_LIMITS.leaveMs, () => late.abort());
         try {
-          await this.#giveUp(leaving, false, late);
+          await this.#giveUp(leaving, false, { signal: late.signal });
           await this.#waitUntilSettled(leaving.filter(isEmpty), late.signal);
         } catch (error) {
           if (!(error instanceof ConveyorError)) throw error;
@@ -216,7 +216,7 @@ export class PartitionControl {
       await plane.propose({ type: "release_partitions", nodeId, partitions }, options);
     }
     // This node may apply the commands later than the leader.
-    await plane.read(() => {}, { consistency: "linearizable", signal: options.signal });
+    await plane.read(() => {}, { ...options, consistency: "linearizable" });
   }
 
   async #prepare(ids: readonly PartitionId[]): Promise<void> {
