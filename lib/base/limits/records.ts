@@ -192,6 +192,8 @@ export const DELIVERY_LIMITS = {
   deadLettersPerScan: 10_000,
   /** Dead letters of a stage in the index that finds them by id, at 16 bytes each. Later ones are searched. */
   indexedLetters: 2_000_000,
+  /** A request with a limit that has built the index for so long returns, and the next one continues. */
+  letterScanMs: 5_000,
   /** How long that index stays after a request. */
   letterIndexMs: 30_000,
   /** Record ids per request. */

@@ -148,6 +148,7 @@ export class DeadLetterManager extends DeadLetterReader {
     range: DeadLetterRange,
   ): Promise<DeadLetterChange> {
     return this.#exclusively(async () => {
+      if (!await this.#prepare(filter, selection, range)) return this.#postpone(range);
       if (range.after === null) await this.#checkCorrections(filter, selection);
       if (range.after === null) await this.#uncommitted.waitForCommits();
       let hasUncommitted = false;
@@ -181,6 +182,7 @@ export class DeadLetterManager extends DeadLetterReader {
     range: DeadLetterRange,
   ): Promise<DeadLetterChange> {
     return this.#exclusively(async () => {
+      if (!await this.#prepare(filter, selection, range)) return this.#postpone(range);
       const removedDeadLetters: DeadLetterKey[] = [];
       const discarded: FinishedReplays[] = [];
       const change = await this.#change(filter, selection, range, (letters) => {
@@ -202,6 +204,38 @@ export class DeadLetterManager extends DeadLetterReader {
     this.#lookup.clear();
   }
 
+  /**
+   * Returns false if the lookup needs another request, so that each ends within its deadline. A client without a
+   * limit does not expect that.
+   */
+  async #prepare(
+    filter: DeadLetterFilter,
+    selection: RecordSelection,
+    { after, limit }: DeadLetterRange,
+  ): Promise<boolean> {
+    if (selection.selectsAll || limit > DELIVERY_LIMITS.replayIds) return true;
+    const { pipelineId } = filter;
+    const { clock } = this.#options;
+    const deadline = clock.monotonic() + DELIVERY_LIMITS.letterScanMs;
+    for (const stageId of this.#findStages(filter, after)) {
+      while (!await this.#lookup.prepare({ pipelineId, stageId }, selection)) {
+        if (clock.monotonic() >= deadline) return false;
+      }
+    }
+    return true;
+  }
+
+  #postpone({ after, end }: DeadLetterRange): DeadLetterChange {
+    return { count: 0, next: { after, end: end ?? this.nextPosition() } };
+  }
+
+  #findStages(filter: DeadLetterFilter, after: DeadLetterKey | null): string[] {
+    return this.counts().filter(({ pipelineId }) => pipelineId === filter.pipelineId)
+      .map(({ stageId }) => stageId)
+      .filter((id) => [id, ""].includes(filter.stageId) && id >= (after?.stageId ?? ""))
+      .sort();
+  }
+
   /** Reads at least the dead letters that the selection matches. */
   async *#readSelected(
     filter: DeadLetterFilter,
@@ -209,10 +243,7 @@ export class DeadLetterManager extends DeadLetterReader {
     after: DeadLetterKey | null,
   ): AsyncGenerator<StoredDeadLetter> {
     if (selection.selectsAll) return yield* this.read(filter, after ?? undefined);
-    const stageIds = this.counts().filter(({ pipelineId }) => pipelineId === filter.pipelineId)
-      .map(({ stageId }) => stageId)
-      .filter((id) => [id, ""].includes(filter.stageId) && id >= (after?.stageId ?? ""));
-    for (const stageId of stageIds.sort()) {
+    for (const stageId of this.#findStages(filter, after)) {
       const position = stageId === after?.stageId ? after.position : -1;
       yield* this.#lookup.read({ pipelineId: filter.pipelineId, stageId }, selection, position);
     }

@@ -5,6 +5,7 @@ import { patchValue } from "../../../tests/simulation/mutants/mutant.ts";
 import type { RecordId } from "../../model/record/mod.ts";
 import { STATUS } from "../buffer/mod.ts";
 import { encodeRecord, sequences, TestNode, type TestRecord } from "../fixtures_test.ts";
+import type { DeadLetterChange, DeadLetterRange } from "./dead_letter_manager.ts";
 import { RecordSelection, type SelectedRecord } from "./record_selection.ts";
 
 Deno.test("dead letters are not replayed into the files of another node than the pipeline's", async () => {
@@ -105,6 +106,29 @@ Deno.test("ids find dead letters that are newer than their index, or beyond its 
     assert.equal(await discard(1, 2, 11, 30, 31, 80, 81), 5);
   } finally {
     undo();
+    await node.router.stop();
+  }
+});
+
+Deno.test("a request that has indexed for too long returns, and the next continues", async () => {
+  const undoScan = patchValue(DELIVERY_LIMITS, "deadLettersPerScan", 30);
+  const undoTime = patchValue(DELIVERY_LIMITS, "letterScanMs", 0);
+  const node = await TestNode.start(["src", "sink"]);
+  try {
+    await addDeadLetters(node, sequences(1, 80));
+    const selection = new RecordSelection([correctionOf({ sequence: 75 }, "numbers")]);
+    const counts: number[] = [];
+    let next: DeadLetterChange["next"] = WHOLE;
+    while (next !== undefined) {
+      const range: DeadLetterRange = { ...next, limit: 500 };
+      const change = await node.router.deadLetters.replay(FILTER, selection, range);
+      counts.push(change.count);
+      next = change.next;
+    }
+    assert.deepEqual(counts, [0, 0, 1]);
+  } finally {
+    undoScan();
+    undoTime();
     await node.router.stop();
   }
 });

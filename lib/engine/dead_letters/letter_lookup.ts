@@ -1,5 +1,10 @@
-import { appendTo, type Cancel, DELIVERY_LIMITS, fnv1a, type Timers } from "../../base/mod.ts";
-import type { DeadLetterKey, RecordStore, StoredDeadLetter } from "../../cluster/storage/mod.ts";
+import { appendTo, type Cancel, DELIVERY_LIMITS, fnv1a, MIB, type Timers } from "../../base/mod.ts";
+import type {
+  DeadLetterKey,
+  DeadLetterQuery,
+  RecordStore,
+  StoredDeadLetter,
+} from "../../cluster/storage/mod.ts";
 import { READ_COUNT } from "./dead_letter_reader.ts";
 import { type IdForm, namesOf, type RecordSelection } from "./record_selection.ts";
 
@@ -21,6 +26,7 @@ type StageIndex = {
 };
 
 const BUCKET_SHIFT = 16;
+const SCAN_SIZE = { limit: 200, maxBytes: MIB } as const;
 
 /**
  * Finds dead letters by the ids of their records. A long list of ids comes in many requests, so the first one
@@ -32,6 +38,17 @@ export class LetterLookup {
   #cancelExpiry: Cancel | undefined;
 
   constructor(private readonly options: LetterLookupOptions) {}
+
+  /** Extends the indexes that the selection needs by one scan. Returns false if more is left to read. */
+  async prepare(stage: Stage, selection: RecordSelection): Promise<boolean> {
+    this.#renew();
+    for (const [form] of selection.namesByForm) {
+      const { count: before } = this.#indexes.get(keyOfIndex(stage, form)) ?? { count: 0 };
+      const most = before + DELIVERY_LIMITS.deadLettersPerScan;
+      if ((await this.#update(stage, form, most)).count === most) return false;
+    }
+    return true;
+  }
 
   /** Yields, in order, the dead letters after the position that the selection can match, and a few others. */
   async *read(
@@ -71,11 +88,11 @@ export class LetterLookup {
   }
 
   /** Adds the dead letters that are newer than the index, up to its limit. */
-  async #update(stage: Stage, form: IdForm): Promise<StageIndex> {
-    const key = JSON.stringify([stage.pipelineId, stage.stageId, form]);
+  async #update(stage: Stage, form: IdForm, most = Infinity): Promise<StageIndex> {
+    const key = keyOfIndex(stage, form);
     const index = this.#indexes.get(key) ?? { buckets: new Map(), count: 0, last: -1 };
     for await (const letter of this.#readAfter(stage, index.last)) {
-      if (index.count >= DELIVERY_LIMITS.indexedLetters) break;
+      if (index.count >= Math.min(most, DELIVERY_LIMITS.indexedLetters)) break;
       const hash = fnv1a(namesOf(letter)(form));
       appendTo(index.buckets, hash >>> BUCKET_SHIFT, hash);
       appendTo(index.buckets, hash >>> BUCKET_SHIFT, letter.position);
@@ -94,7 +111,7 @@ export class LetterLookup {
     for (let at = 0; at < positions.length;) {
       const first = positions[at]!;
       const near = positions.slice(at, at + READ_COUNT).filter((it) => it < first + READ_COUNT);
-      const letters = await this.#list(stage, first - 1, near.at(-1)! - first + 1);
+      const letters = await this.#list(stage, first - 1, { limit: near.at(-1)! - first + 1 });
       yield* letters.filter(({ position }) => near.includes(position));
       at += near.length;
     }
@@ -102,9 +119,9 @@ export class LetterLookup {
 
   async *#readAfter(stage: Stage, position: number): AsyncGenerator<StoredDeadLetter> {
     for (let after = position;;) {
-      const letters = await this.#list(stage, after, READ_COUNT);
+      const letters = await this.#list(stage, after, SCAN_SIZE);
       yield* letters;
-      if (letters.length < READ_COUNT) return;
+      if (letters.length === 0) return;
       after = letters.at(-1)!.position;
     }
   }
@@ -112,9 +129,13 @@ export class LetterLookup {
   #list(
     { pipelineId, stageId }: Stage,
     position: number,
-    limit: number,
+    size: Pick<DeadLetterQuery, "limit" | "maxBytes">,
   ): Promise<readonly StoredDeadLetter[]> {
     const after = { stageId, position };
-    return this.options.store.listDeadLetters({ pipelineId, stageId, after, limit });
+    return this.options.store.listDeadLetters({ pipelineId, stageId, after, ...size });
   }
+}
+
+function keyOfIndex({ pipelineId, stageId }: Stage, form: IdForm): string {
+  return JSON.stringify([pipelineId, stageId, form]);
 }
