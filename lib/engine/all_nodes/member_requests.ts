@@ -152,7 +152,7 @@ export class MemberRequestHandler {
   /** For one pipeline, or for all. */
   #readCopies(only: string | undefined): (pipelineId: string) => NodeCopies {
     const isEmpty = only !== undefined && this.options.stats.isEmpty(only);
-    const reliances = isEmpty ? undefined : this.options.records.copies.status.reliances();
+    const reliances = isEmpty ? undefined : this.options.records.copies.status.reliances(only);
     const isStarting = this.options.records.nodeStart.isStarting || undefined;
     return (pipelineId) => ({ reliances: reliances?.get(pipelineId), isStarting });
   }
@@ -161,7 +161,7 @@ export class MemberRequestHandler {
     { pipelineId: only, omitsIdle }: SummaryRequest,
   ): Promise<ResponseOf<"summaries">> {
     const { stats, records, clock, findOldestUnfinished } = this.options;
-    await this.problems.oldestLetters.refresh(records.deadLetters);
+    await this.problems.oldestLetters.refresh(records.deadLetters, only);
     const copiesOf = this.#readCopies(only);
     const oldest = findOldestUnfinished?.();
     const now = clock.wall();

@@ -122,8 +122,7 @@ export class DeadLetterManager extends DeadLetterReader {
   async reasons(pipelineId: string): Promise<ReasonCounts> {
     const reasons: ReasonCount[] = [];
     let isComplete = true;
-    for (const stage of this.counts()) {
-      if (pipelineId !== "" && stage.pipelineId !== pipelineId) continue;
+    for (const stage of this.counts(pipelineId || undefined)) {
       const limit = Math.min(stage.count, DELIVERY_LIMITS.deadLettersWithReason);
       for (const [reason, count] of await this.#reasons.count({ ...stage, count: limit })) {
         reasons.push({ ...stage, reason, count });
@@ -230,7 +229,7 @@ export class DeadLetterManager extends DeadLetterReader {
   }
 
   #findStages(filter: DeadLetterFilter, after: DeadLetterKey | null): string[] {
-    return this.counts().filter(({ pipelineId }) => pipelineId === filter.pipelineId)
+    return this.counts(filter.pipelineId)
       .map(({ stageId }) => stageId)
       .filter((id) => [id, ""].includes(filter.stageId) && id >= (after?.stageId ?? ""))
       .sort();

@@ -43,8 +43,8 @@ const ALL_RECORDS = new RecordSelection(undefined);
 export class DeadLetterReader {
   constructor(private readonly store: Pick<RecordStore, "deadLetterCounts" | "listDeadLetters">) {}
 
-  counts(): readonly DeadLetterCount[] {
-    return this.store.deadLetterCounts().filter(({ pipelineId }) => !originOfCopy(pipelineId));
+  counts(only?: string): readonly DeadLetterCount[] {
+    return this.store.deadLetterCounts(only).filter(({ pipelineId }) => !originOfCopy(pipelineId));
   }
 
   /** In order of pipeline, stage and age. `after` is the `next` of the previous page. */
@@ -81,10 +81,7 @@ export class DeadLetterReader {
     size: Pick<DeadLetterQuery, "limit" | "maxBytes"> = { limit: READ_COUNT },
   ): AsyncGenerator<StoredDeadLetter> {
     const { store } = this;
-    // The counts have an entry for every stage, and a count of reasons reads each of them.
-    const pipelineIds = pipelineId === ""
-      ? new Set(this.counts().map(({ pipelineId }) => pipelineId))
-      : [pipelineId].filter((id) => !originOfCopy(id));
+    const pipelineIds = new Set(this.counts(pipelineId || undefined).map((it) => it.pipelineId));
     for (const id of [...pipelineIds].sort()) {
       if (after !== undefined && id < after.pipelineId) continue;
       let position: DeadLetterQuery["after"] = id === after?.pipelineId ? after : undefined;

@@ -8,24 +8,31 @@ type Entry = { readonly count: number; readonly info: DeadLetterInfo };
 
 /** Caches the time and error of the oldest dead letter of each stage. */
 export class OldestLetters {
-  #entries: ReadonlyMap<string, Entry> = new Map();
+  /** By pipeline and stage. */
+  readonly #entries = new Map<string, Map<string, Entry>>();
 
   get(stage: Stage): DeadLetterInfo | undefined {
-    return this.#entries.get(keyOf(stage))?.info;
+    return this.#entries.get(stage.pipelineId)?.get(stage.stageId)?.info;
   }
 
-  /** Reads one dead letter of each stage whose count has changed. */
-  async refresh(reader: DeadLetterReader): Promise<void> {
-    const entries = new Map<string, Entry>();
-    for (const stage of reader.counts()) {
-      const known = this.#entries.get(keyOf(stage));
-      // The list of problems is needed most while the disk fails.
-      const entry = known?.count === stage.count
-        ? known
-        : await readOldest(reader, stage).catch(() => known);
-      if (entry !== undefined) entries.set(keyOf(stage), entry);
+  /** Reads one dead letter of each stage whose count has changed. Calls that overlap share their results. */
+  async refresh(reader: DeadLetterReader, pipelineId?: string): Promise<void> {
+    const byPipeline = Map.groupBy(reader.counts(pipelineId), (it) => it.pipelineId);
+    for (const id of pipelineId === undefined ? this.#entries.keys() : [pipelineId]) {
+      if (!byPipeline.has(id)) this.#entries.delete(id);
     }
-    this.#entries = entries;
+    for (const [id, stages] of byPipeline) {
+      const entries = new Map<string, Entry>();
+      for (const stage of stages) {
+        const known = this.#entries.get(id)?.get(stage.stageId);
+        // The list of problems is needed most while the disk fails.
+        const entry = known?.count === stage.count
+          ? known
+          : await readOldest(reader, stage).catch(() => known);
+        if (entry !== undefined) entries.set(stage.stageId, entry);
+      }
+      this.#entries.set(id, entries);
+    }
   }
 }
 
@@ -37,8 +44,4 @@ async function readOldest(
     return { count: stage.count, info: decodeDeadLetterInfo(info) };
   }
   return undefined;
-}
-
-function keyOf({ pipelineId, stageId }: Stage): string {
-  return JSON.stringify([pipelineId, stageId]);
 }

@@ -74,8 +74,7 @@ export class PipelineStatsReader {
   }
 
   of(pipelineId: string): PipelineStats {
-    const counts = this.records.deadLetters.counts();
-    const dead = counts.filter((count) => count.pipelineId === pipelineId);
+    const dead = this.records.deadLetters.counts(pipelineId);
     const age = this.records.ages.findOldest(pipelineId).get(pipelineId);
     const backlog = this.records.buffer.peekBacklog(pipelineId);
     if (this.isEmpty(pipelineId)) {
@@ -90,7 +89,7 @@ export class PipelineStatsReader {
   isEmpty(pipelineId: string): boolean {
     const { buffer, copies: { replayed } } = this.records;
     return !hasRecords(buffer.peekBacklog(pipelineId)) &&
-      !replayed.withOwn.deadLetterCounts().some((it) => it.pipelineId === pipelineId);
+      replayed.withOwn.deadLetterCounts(pipelineId).length === 0;
   }
 
   /** `age`: of the oldest waiting record. */

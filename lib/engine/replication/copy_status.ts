@@ -57,7 +57,7 @@ export class CopyStatus {
     }
     // With one voter, dead letters stay on one disk, so they would keep a warning up for ever.
     const letters = placement.isWanted && holders.hasTwoVoters
-      ? replayed.withOwn.deadLetterCounts()
+      ? replayed.withOwn.deadLetterCounts(pipelineId)
       : [];
     if (letters.length > 0 && !(placement.isOn && this.#areLettersCopied())) {
       for (const it of letters) add(it.pipelineId, () => it.count);
@@ -66,12 +66,13 @@ export class CopyStatus {
     return counts;
   }
 
-  /** Costs O(partitions). */
-  reliances(): ReadonlyMap<string, readonly Reliance[]> {
+  /** Costs O(partitions). With a pipeline, only its entry is complete. */
+  reliances(only?: string): ReadonlyMap<string, readonly Reliance[]> {
     const { plane: { localState }, buffer, pipelines, holders, driver, replayed } = this.options;
     const found = new Map<string, Reliance[]>();
     driver.updateNodes();
     const { peers } = holders;
+    if (peers.length === 0) return found;
     const add = (id: string, places: ReadonlySet<unknown>, count: number) => {
       const holders = peers.filter(({ nodeId }) => places.has(nodeId))
         .map(({ nodeId, since }) => ({ nodeId, since }));
@@ -105,7 +106,7 @@ export class CopyStatus {
     for (const [id, places] of byPipeline) {
       add(id, places, countWaiting(id) || (uncommitted.get(id) ?? 0));
     }
-    for (const { pipelineId, count } of replayed.withOwn.deadLetterCounts()) {
+    for (const { pipelineId, count } of replayed.withOwn.deadLetterCounts(only)) {
       add(pipelineId, new Set(driver.core.letters.holders), count);
     }
     return found;

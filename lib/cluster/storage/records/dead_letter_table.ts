@@ -26,7 +26,8 @@ export type DeadLetterSize = Pick<DeadLetterKey, "pipelineId" | "stageId"> & {
 
 /** The dead letters in the records database. Only their number and size are in memory. */
 export class DeadLetterTable {
-  readonly #counts = new Map<string, DeadLetterCount & { count: number }>();
+  /** By pipeline and stage. */
+  readonly #counts = new Map<string, Map<string, DeadLetterCount>>();
   #lastPosition = 0;
   /** Of payloads and infos, without copies. */
   bytes = 0;
@@ -35,8 +36,9 @@ export class DeadLetterTable {
     return this.#lastPosition = Math.max(this.#lastPosition, after) + 1;
   }
 
-  counts(): DeadLetterCount[] {
-    return [...this.#counts.values()].map((count) => ({ ...count }));
+  counts(pipelineId?: string): DeadLetterCount[] {
+    if (pipelineId !== undefined) return [...this.#counts.get(pipelineId)?.values() ?? []];
+    return [...this.#counts.values()].flatMap((stages) => [...stages.values()]);
   }
 
   /** Counts the stored dead letters. */
@@ -59,11 +61,12 @@ export class DeadLetterTable {
   /** Counts a stored dead letter, or with `sign` -1 a deleted one. */
   add({ pipelineId, stageId, bytes }: DeadLetterSize, sign: 1 | -1): void {
     if (originOfCopy(pipelineId) === undefined) this.bytes += sign * bytes;
-    const key = JSON.stringify([pipelineId, stageId]);
-    const entry = this.#counts.get(key) ?? { pipelineId, stageId, count: 0 };
-    entry.count += sign;
-    if (entry.count > 0) this.#counts.set(key, entry);
-    else this.#counts.delete(key);
+    const stages = this.#counts.get(pipelineId) ?? new Map<string, DeadLetterCount>();
+    const count = (stages.get(stageId)?.count ?? 0) + sign;
+    if (count > 0) stages.set(stageId, { pipelineId, stageId, count });
+    else stages.delete(stageId);
+    if (stages.size > 0) this.#counts.set(pipelineId, stages);
+    else this.#counts.delete(pipelineId);
   }
 
   async list(kv: Deno.Kv, query: DeadLetterQuery): Promise<StoredDeadLetter[]> {

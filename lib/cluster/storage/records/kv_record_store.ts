@@ -365,8 +365,8 @@ export class KvRecordStore implements RecordStore {
     return this.#deadLetters.bytes;
   }
 
-  deadLetterCounts(): readonly DeadLetterCount[] {
-    return this.#deadLetters.counts();
+  deadLetterCounts(pipelineId?: string): readonly DeadLetterCount[] {
+    return this.#deadLetters.counts(pipelineId);
   }
 
   listDeadLetters(query: DeadLetterQuery): Promise<readonly StoredDeadLetter[]> {

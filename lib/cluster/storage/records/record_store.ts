@@ -143,7 +143,7 @@ export interface RecordStore {
   readonly deadLetterBytes: number;
 
   /** Number of dead letters by pipeline and stage, without zero counts. */
-  deadLetterCounts(): readonly DeadLetterCount[];
+  deadLetterCounts(pipelineId?: string): readonly DeadLetterCount[];
 
   /**
    * Returns at most `limit` dead letters of a pipeline or stage, ordered by stage and position,

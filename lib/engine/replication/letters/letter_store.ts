@@ -84,11 +84,13 @@ export class LetterStore {
   viewOf(origin: number): Pick<RecordStore, "deadLetterCounts" | "listDeadLetters"> {
     const { store } = this.options;
     return {
-      deadLetterCounts: (): DeadLetterCount[] =>
-        store.deadLetterCounts().flatMap((count) => {
-          const own = originOfCopy(count.pipelineId);
-          return own?.nodeId === origin ? { ...count, pipelineId: own.pipelineId } : [];
-        }),
+      deadLetterCounts: (pipelineId?: string): DeadLetterCount[] =>
+        store.deadLetterCounts(pipelineId && copiedPipelineId(origin, pipelineId)).flatMap(
+          (count) => {
+            const own = originOfCopy(count.pipelineId);
+            return own?.nodeId === origin ? { ...count, pipelineId: own.pipelineId } : [];
+          },
+        ),
       listDeadLetters: async (query: DeadLetterQuery): Promise<StoredDeadLetter[]> => {
         const letters = await store.listDeadLetters(asCopy(origin, query));
         return letters.map((letter) => ({ ...letter, pipelineId: query.pipelineId }));

@@ -44,9 +44,9 @@ export class ReplayedLetters {
     const { store, letterStore } = options;
     const view = this.#view = letterStore.viewOf(REPLAYED);
     this.withOwn = {
-      deadLetterCounts: () => [
-        ...store.deadLetterCounts().filter(({ pipelineId }) => !originOfCopy(pipelineId)),
-        ...view.deadLetterCounts(),
+      deadLetterCounts: (only) => [
+        ...store.deadLetterCounts(only).filter(({ pipelineId }) => !originOfCopy(pipelineId)),
+        ...view.deadLetterCounts(only),
       ],
       listDeadLetters: async (query) => {
         // In this order, a dead letter that is replayed meanwhile is in at least one of the two.

@@ -153,13 +153,13 @@ export class MemoryRecordStore implements RecordStore {
     return letters.reduce((sum, { info, payload }) => sum + info.length + payload.length, 0);
   }
 
-  deadLetterCounts(): readonly DeadLetterCount[] {
+  deadLetterCounts(only?: string): readonly DeadLetterCount[] {
     const counts = new Map<string, DeadLetterCount>();
     for (const { pipelineId, stageId } of this.disk.deadLetters.values()) {
       const key = JSON.stringify([pipelineId, stageId]);
       counts.set(key, { pipelineId, stageId, count: (counts.get(key)?.count ?? 0) + 1 });
     }
-    return [...counts.values()];
+    return [...counts.values()].filter(({ pipelineId }) => pipelineId === (only ?? pipelineId));
   }
 
   async listDeadLetters(

@@ -67,21 +67,30 @@ export const DEAD_LETTER_HANDLERS: Handlers<DeadLetterRoute> = {
         ...exact.ids.map((id, i) => ({ id, payload, checksum: exact.id_checksums[i]! })),
       );
     }
-    const response = await grpc.call(loadProtos().admin.ReplayDeadRecords, {
-      ...{ ...filter, ...exact, after, limit },
+    const request = {
+      ...filter,
+      ...exact,
+      limit,
       force: selection.force ?? false,
       committed: selection.committed ?? false,
       records: records.map(({ id, payload }) => ({ id, payload })),
       replaced_checksums: records.map(({ checksum }) => checksum),
-    });
+    };
+    const response = await untilChanged(
+      after,
+      (after) => grpc.call(loadProtos().admin.ReplayDeadRecords, { ...request, after }),
+    );
     return { replayed: Number(response.replayed), ...toProgress(response) };
   },
   "POST /api/dead-letters/discard": async (selection, { grpc }) => {
     const { pipeline_id, stage_id = "", reason = "", ids = [], after = "" } = selection;
     const filter = { pipeline_id, stage_id, reason };
     const { exact } = await findDeadLetters(grpc, { ...filter, ids: ids.map(parseId) });
-    const request = { ...filter, ...exact, after, limit };
-    const response = await grpc.call(loadProtos().admin.DiscardDeadRecords, request);
+    const request = { ...filter, ...exact, limit };
+    const response = await untilChanged(
+      after,
+      (after) => grpc.call(loadProtos().admin.DiscardDeadRecords, { ...request, after }),
+    );
     return { discarded: Number(response.discarded), ...toProgress(response) };
   },
   "GET /api/dead-letters/search": async ({ limit = 0, ...search }, { grpc }) => {
@@ -123,6 +132,18 @@ function parseId(text: string): DeadLetterId {
   if (id !== undefined) return id;
   const message = `must be ${ID_FORMAT}, got ${JSON.stringify(text)}`;
   throw invalidArgument([{ path: "id", message }]);
+}
+
+/** A node that searches many dead letters for ids can answer before it has found one. */
+async function untilChanged<
+  Response extends ReplayDeadRecordsResponse__Output | DiscardDeadRecordsResponse__Output,
+>(start: string, change: (after: string) => Promise<Response>): Promise<Response> {
+  for (let after = start;;) {
+    const response = await change(after);
+    const count = "replayed" in response ? response.replayed : response.discarded;
+    if (Number(count) > 0 || response.next === "") return response;
+    after = response.next;
+  }
 }
 
 function toProgress(
