@@ -6,7 +6,7 @@ export interface ReplayDeadRecordsResponse {
   "replayed"?: number | string | Long;
   /**
    * Set if there are more, because of `limit` or because the pipeline is full. Those that fail again
-   * meanwhile don't count.
+   * meanwhile don't count. With `limit`, it is also set after a long search for ids that is not finished.
    */
   "next"?: string;
   /**
@@ -19,7 +19,7 @@ export interface ReplayDeadRecordsResponse__Output {
   "replayed": string;
   /**
    * Set if there are more, because of `limit` or because the pipeline is full. Those that fail again
-   * meanwhile don't count.
+   * meanwhile don't count. With `limit`, it is also set after a long search for ids that is not finished.
    */
   "next": string;
   /**
