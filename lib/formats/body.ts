@@ -7,8 +7,11 @@ import { ContentError, FileError } from "./file_text.ts";
 import { fileOf, type FileRecord } from "./input.ts";
 import { openReader, type ReadOptions } from "./record_reader.ts";
 
+/** Waits until there is memory for so many bytes of a body. */
+export type ReserveBody = (bytes: number) => Promise<void>;
+
 /** The bytes without gzip or zstd, if they have either. Throws FileError. */
-export async function unpackBody(bytes: Buffer, maxBytes: number, slices: Slices): Promise<Buffer> {
+export async function unpackBody(bytes: Buffer, maxBytes: number, slices: Slices, reserve?: ReserveBody): Promise<Buffer> {
   const name = compressionOfBytes(bytes);
   if (name === undefined) return bytes;
   const parts: Buffer[] = [];
@@ -17,6 +20,7 @@ export async function unpackBody(bytes: Buffer, maxBytes: number, slices: Slices
     if (slices.isOver()) await slices.pause();
     parts.push(part);
     if ((length += part.length) > maxBytes) throw tooLarge(maxBytes);
+    await reserve?.(length);
   }
   return Buffer.concat(parts);
 }
@@ -28,6 +32,7 @@ export async function readBodyRecords(
   maxBytes: number,
   slices: Slices,
   add: (record: FileRecord) => void,
+  reserve?: ReserveBody,
 ): Promise<void> {
   const reader = await openReader(fileOf(await unpackBody(bytes, maxBytes, slices)), {
     ...options,
@@ -37,13 +42,14 @@ export async function readBodyRecords(
     maxMemoryBytes: maxBytes,
     readBytes: STEP_LIMITS.unpausedChars,
   });
-  for (let [length, records] = [0, await reader.read("final")]; records.length > 0;) {
+  let length = 0;
+  for (let records; (records = await reader.read("final")).length > 0;) {
     for (const record of records) {
       add(record);
       if ((length += record.payload.length + 1) > maxBytes) throw tooLarge(maxBytes);
     }
     if (slices.isOver()) await slices.pause();
-    records = await reader.read("final");
+    await reserve?.(length);
   }
   if (reader.waitsFor !== "") throw new ContentError(`it ends before ${reader.waitsFor}`);
 }

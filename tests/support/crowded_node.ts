@@ -122,17 +122,19 @@ async function whenAll(
   // Each pipeline that gets there starts the time limit again.
   while (left.size > 0) {
     let state = "";
+    let begunCount = 0;
     await until("another pipeline gets on", async () => {
       const { status, text } = await node.request("/api/pipelines");
       assert.equal(status, 200, text);
       const listed: PipelineSummary[] = JSON.parse(text).pipelines;
       const open = listed.filter(({ id }) => left.has(id));
       state = JSON.stringify(open[0]);
+      begunCount = open.filter(({ last_record_at }) => last_record_at !== null).length;
       await checkRegistry(node);
       const before = left.size;
       for (const pipeline of open) if (await isDone(pipeline)) left.delete(pipeline.id);
       return left.size < before || undefined;
-    }, { everyMs: 250, state: () => state });
+    }, { everyMs: 250, progress: () => begunCount, state: () => state });
   }
 }
 

@@ -11,14 +11,13 @@ import {
   STEP_LIMITS,
   type Work,
 } from "../../../base/mod.ts";
-import { readBodyRecords, unpackBody } from "../../../formats/body.ts";
+import { readBodyRecords, type ReserveBody, unpackBody } from "../../../formats/body.ts";
 import {
   blockFormatOf,
   formatOfContentType,
   FORMATS,
   JSON_FORMATS,
 } from "../../../formats/formats.ts";
-import { compressionOfBytes } from "../../../formats/compression.ts";
 import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
@@ -99,21 +98,17 @@ function checkCount(count: number, maxItems: number): void {
   throw new PageError(message, "none");
 }
 
-/** Whether the records of the response are much larger than its body. */
-export function isPacked({ bytes, headers }: PageResponse): boolean {
-  return headers.has("content-encoding") ||
-    (compressionOfBytes(bytes) ?? blockFormatOf(bytes)) !== undefined;
-}
-
 /** Removes gzip or zstd from a file that is served as it is, and reads formats without fields for pages. */
 export async function unpackPage(
   response: PageResponse,
   options: Options,
   slices: Slices,
+  reserve: ReserveBody,
 ): Promise<PageResponse> {
   const { pollPageBytes } = HTTP_STEP_LIMITS;
   try {
-    const bytes = await unpackBody(await decodeBody(response, slices), pollPageBytes, slices);
+    const decoded = await decodeBody(response, slices, reserve);
+    const bytes = await unpackBody(decoded, pollPageBytes, slices, reserve);
     const format = options.format ?? blockFormatOf(bytes) ?? "json";
     const isGeneric = FORMATS[format].kind === "blocks" || format === "text";
     if (!isGeneric || bytes.length === 0) return { ...response, bytes };
@@ -131,6 +126,7 @@ export async function unpackPage(
         });
         checkCount(records.length, options.maxItems);
       },
+      reserve,
     );
     return { ...response, records };
   } catch (error) {
@@ -140,7 +136,7 @@ export async function unpackPage(
 }
 
 /** Removes the encodings that the first bytes do not show. Throws FileError. */
-async function decodeBody({ bytes, headers }: PageResponse, slices: Slices): Promise<Buffer> {
+async function decodeBody({ bytes, headers }: PageResponse, slices: Slices, reserve: ReserveBody): Promise<Buffer> {
   const encoding = headers.get("content-encoding")?.toLowerCase();
   if (bytes.length === 0 || (encoding !== "br" && encoding !== "deflate")) return bytes;
   const { pollPageBytes } = HTTP_STEP_LIMITS;
@@ -153,6 +149,7 @@ async function decodeBody({ bytes, headers }: PageResponse, slices: Slices): Pro
         throw new RangeError(`it is larger than ${pollPageBytes} bytes`);
       }
       parts.push(part);
+      await reserve(length);
       if (slices.isOver()) await slices.pause();
     }
     return Buffer.concat(parts);

@@ -169,17 +169,12 @@ async function readBody(
   // Without a buffer of ours, each part of 4 KiB would get one of 64 KiB.
   const reader = body?.getReader({ mode: "byob" });
   let buffer = new ArrayBuffer(READ_BYTES);
-  let reservedBytes = 0;
   try {
     for (let length = 0; reader !== undefined;) {
       const { done, value } = await reader.read(new Uint8Array(buffer));
       if (done) break;
-      const bytes = Math.max(announced, length += value.length);
-      checkSize(bytes, url, memory);
-      if (bytes > reservedBytes) {
-        reservedBytes = announced || Math.min(2 * length, HTTP_STEP_LIMITS.pollPageBytes);
-        await memory.reserveBody(reservedBytes);
-      }
+      checkSize(Math.max(announced, length += value.length), url, memory);
+      await (announced > 0 ? memory.reserveBody(announced) : memory.reserveGrowing(length));
       parts.push(value.slice());
       buffer = value.buffer;
     }

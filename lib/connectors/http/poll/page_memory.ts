@@ -5,8 +5,6 @@ import { startTimeLimit } from "../../../base/wait.ts";
 import type { ReadMemory } from "../../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
-/** How many times its size a compressed page is expected to have. */
-const PACKED_RATIO = 20;
 /** A smaller page has too few items to count them. */
 const COUNTED_BYTES = MIB / 4;
 /** The shortest time between two looks at a time limit that stands still. */
@@ -19,6 +17,8 @@ export class PageMemory {
   #waitingSince: Millis | undefined;
   /** The size of a response that has waited for memory, until it is read. */
   #awaitedBytes = 0;
+  /** The size of a page for which the current request has memory. */
+  #reservedBytes = 0;
 
   constructor(
     private readonly memory: ReadMemory | undefined,
@@ -33,7 +33,7 @@ export class PageMemory {
   /** An API can drop a response that waits, so its repeat has the memory from the start. */
   async startRequest(): Promise<void> {
     const awaitedBytes = this.#awaitedBytes;
-    this.#awaitedBytes = 0;
+    this.#awaitedBytes = this.#reservedBytes = 0;
     await this.memory?.reserve(MEMORY_LIMITS.perByte * awaitedBytes);
   }
 
@@ -55,6 +55,8 @@ export class PageMemory {
 
   /** Waits until a response of this size fits. */
   async reserveBody(bytes: number): Promise<void> {
+    if (bytes <= this.#reservedBytes) return;
+    this.#reservedBytes = bytes;
     const since = this.#waitingSince = this.clock.monotonic();
     try {
       await this.memory?.reserve(MEMORY_LIMITS.perByte * bytes);
@@ -66,9 +68,10 @@ export class PageMemory {
     }
   }
 
-  async reserveUnpacked(packedBytes: number): Promise<void> {
-    const bytes = Math.min(PACKED_RATIO * packedBytes, HTTP_STEP_LIMITS.pollPageBytes);
-    await this.memory?.reserve(MEMORY_LIMITS.perByte * bytes);
+  /** Call with each new length of a page whose end is not known. It asks for more only when that has doubled. */
+  async reserveGrowing(length: number): Promise<void> {
+    if (length <= this.#reservedBytes) return;
+    await this.reserveBody(Math.min(2 * length, HTTP_STEP_LIMITS.pollPageBytes));
   }
 
   /** Waits until the items fit that the page can have. `readCount` is set if they are in memory already. */

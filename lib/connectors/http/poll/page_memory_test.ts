@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
 import { settled, VirtualTime } from "../../../../tests/support/virtual_time.ts";
 import { MIB } from "../../../base/mod.ts";
 import type { ReadMemory } from "../../../steps/step.ts";
@@ -25,6 +26,15 @@ Deno.test("a page reserves its memory, and is refused by name if it can never fi
     (await job.run()).failure,
     /127\.0\.0\.1:\d+ needs \d MiB, more than the memory limit/,
   );
+});
+
+Deno.test("a compressed page waits for memory while it is unpacked", async () => {
+  await using api = serve(() => new Response(gzipSync(JSON.stringify(PAGE))));
+  const job = new Job({ url: api.url });
+  const asked: number[] = [];
+  job.memory = memoryOf(Infinity, (bytes) => Promise.resolve(void asked.push(bytes)));
+  assert.deepEqual(await job.ids(), [1]);
+  assert.ok(asked.some((it) => it > MIB / 4 && it < 4 * MIB), asked.join());
 });
 
 Deno.test("the time limit of a request stands still while its response waits for memory", async () => {

@@ -12,7 +12,7 @@ import { noticesFor } from "../../../formats/read_options.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
 import { Slices } from "../../../steps/in_slices.ts";
 import { AccessTokens } from "../access_tokens.ts";
-import { findItemLimit, isPacked, unpackPage } from "./page_content.ts";
+import { findItemLimit, unpackPage } from "./page_content.ts";
 import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
 import type { PageMemory } from "./page_memory.ts";
 import type { PageCursor, PageRequest } from "./page_request.ts";
@@ -130,8 +130,7 @@ export class PageReader {
     const notices = noticesFor(status, `the response of ${response.url.host}`);
     const slices = new Slices(context);
     const maxItems = findItemLimit(context.freeMemoryBytes?.(), memory.mostBytes);
-    if (isPacked(response)) await memory.reserveUnpacked(response.bytes.length);
-    const unpacked = await unpackPage(response, { ...this.options, notices, maxItems }, slices);
+    const unpacked = await unpackPage(response, { ...this.options, notices, maxItems }, slices, (bytes) => memory.reserveGrowing(bytes));
     const reason = memory.whyTooLarge(unpacked.bytes.length);
     if (reason !== undefined) throw new PageError(`the response of ${host} ${reason}`, "none");
     await memory.reserveItems(unpacked.bytes, unpacked.records?.length);
