@@ -186,13 +186,13 @@ export class MemoryBudget {
 
   #fits(bytes: number): boolean {
     const usedBytes = this.#lineBytes + this.#smallBytes + this.unstoredBytes();
-    return usedBytes + bytes <= this.gauge.budgetBytes() && this.#hasRoom(bytes);
+    return usedBytes + bytes <= this.gauge.budgetBytes() && this.#hasRoom(bytes, this.#waitCount > 0 ? Infinity : bytes);
   }
 
-  /** Work leaves as much garbage as it needs memory. */
-  #hasRoom(bytes: number): boolean {
+  /** Work leaves as much garbage as it needs memory. `workBytes` are those of all that can run next. */
+  #hasRoom(bytes: number, workBytes: number = bytes): boolean {
     const headroom = MEMORY_LIMITS.headroomShare * this.gauge.budgetBytes();
-    return this.gauge.hasRoom(bytes + (this.#waitCount > 0 ? headroom : Math.min(bytes, headroom)));
+    return this.gauge.hasRoom(bytes + Math.min(workBytes, headroom));
   }
 
   #grant(): void {
