@@ -129,7 +129,7 @@ async function whenAll(
       const listed: PipelineSummary[] = JSON.parse(text).pipelines;
       const open = listed.filter(({ id }) => left.has(id));
       state = JSON.stringify(open[0]);
-      begunCount = open.filter(({ last_record_at }) => last_record_at !== null).length;
+      begunCount = listed.filter((it) => (it.last_record_at ?? it.blocked) !== null).length;
       await checkRegistry(node);
       const before = left.size;
       for (const pipeline of open) if (await isDone(pipeline)) left.delete(pipeline.id);

@@ -101,6 +101,7 @@ export class MemoryGuard implements Admission, MemoryGauge {
   hasRoom(bytes: number): boolean {
     this.#refresh();
     this.#collectUntilFits(this.#reservedBytes + bytes);
+    this.#isOverloaded &&= !this.#fits(0);
     return this.#fits(this.#reservedBytes + bytes);
   }
 
