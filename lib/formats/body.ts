@@ -11,7 +11,12 @@ import { openReader, type ReadOptions } from "./record_reader.ts";
 export type ReserveBody = (bytes: number) => Promise<void>;
 
 /** The bytes without gzip or zstd, if they have either. Throws FileError. */
-export async function unpackBody(bytes: Buffer, maxBytes: number, slices: Slices, reserve?: ReserveBody): Promise<Buffer> {
+export async function unpackBody(
+  bytes: Buffer,
+  maxBytes: number,
+  slices: Slices,
+  reserve?: ReserveBody,
+): Promise<Buffer> {
   const name = compressionOfBytes(bytes);
   if (name === undefined) return bytes;
   const parts: Buffer[] = [];

@@ -40,6 +40,8 @@ export interface QueueIntake {
   hasAccepted(keyPrefix: string): boolean;
   /** Returns the number of records that fit now. */
   findRoom(): number;
+  /** Returns how many bytes of messages the memory of the node allows for one fetch. */
+  getFetchBytes?(): number;
   /** Resolves when there may be room, and at the latest after half a second. */
   waitForRoom(): Promise<void>;
 }

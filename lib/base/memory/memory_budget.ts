@@ -61,6 +61,7 @@ export class MemoryBudget {
   #lineBytes = 0;
   #smallBytes = 0;
   #waitCount = 0;
+  #shareCount = 0;
   readonly #stalledMs: Record<ClaimKind, Millis> = { read: 0, delivery: 0 };
   #cancelCheck: Cancel | undefined;
 
@@ -101,6 +102,13 @@ export class MemoryBudget {
       add: (bytes) => this.#add(account, bytes),
       close: () => this.#close(account),
     };
+  }
+
+  /** Runs a source that cannot wait for a turn, since its broker sends ahead. Those sources get equal shares of the budget. */
+  async withShare(run: (getFetchBytes: () => number) => Promise<void>): Promise<void> {
+    this.#shareCount++;
+    await run(() => this.gauge.budgetBytes() / MEMORY_LIMITS.perByte / this.#shareCount)
+      .finally(() => this.#shareCount--);
   }
 
   /** Resolves when a delivery of `bytes` would keep nobody waiting, or when `signal` is aborted. Reserves nothing. */
@@ -186,7 +194,8 @@ export class MemoryBudget {
 
   #fits(bytes: number): boolean {
     const usedBytes = this.#lineBytes + this.#smallBytes + this.unstoredBytes();
-    return usedBytes + bytes <= this.gauge.budgetBytes() && this.#hasRoom(bytes, this.#waitCount > 0 ? Infinity : bytes);
+    return usedBytes + bytes <= this.gauge.budgetBytes() &&
+      this.#hasRoom(bytes, this.#waitCount > 0 ? Infinity : bytes);
   }
 
   /** Work leaves as much garbage as it needs memory. `workBytes` are those of all that can run next. */

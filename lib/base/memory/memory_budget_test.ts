@@ -113,6 +113,16 @@ Deno.test("a wait that is given up lets the next claim pass", async () => {
   assert.deepEqual((await after()).split(",").sort(), ["c", "not b"]);
 });
 
+Deno.test("sources of work queues share a quarter of the budget while they run", async () => {
+  const { budget } = open();
+  const sizes: number[] = [];
+  await budget.withShare(async (getBytes) => {
+    await budget.withShare(() => Promise.resolve(void sizes.push(getBytes() / MIB)));
+    sizes.push(getBytes() / MIB);
+  });
+  assert.deepEqual(sizes, [12.5, 25]);
+});
+
 Deno.test("spare memory goes to as many patient claims as fit, when no other waits", async () => {
   const { budget, claim, after } = open();
   const holder = claim("a", "delivery").take(90);

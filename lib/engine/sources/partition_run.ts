@@ -162,13 +162,11 @@ export class PartitionRun {
       onProgress();
       return outcome;
     };
-    await this.options.source.run({
-      partition: this.number,
-      from: undefined,
-      push,
-      signal,
-      intake,
-    });
+    const { source, records: { memory } } = this.options;
+    const read = { partition: this.number, from: undefined, push, signal };
+    await memory.withShare((getFetchBytes) =>
+      source.run({ ...read, intake: { ...intake, getFetchBytes } })
+    );
   }
 
   async #receive(onProgress: () => void): Promise<void> {

@@ -126,6 +126,21 @@ Deno.test("large messages are fetched in smaller numbers, and pushed alone", asy
   ]);
 });
 
+Deno.test("a fetch is smaller if the source has a small share of the memory", async () => {
+  const { queue, calls } = createQueue(16, { bytes: 1 << 20 });
+  const stop = new AbortController();
+  const findFetches = () => calls.filter((it) => it.startsWith("fetch"));
+  const intake = {
+    hasAccepted: () => false,
+    findRoom: () => findFetches().length < 2 ? 1_000 : 0,
+    getFetchBytes: () => 1_000,
+    waitForRoom: () => Promise.resolve(stop.abort()),
+  };
+  const read = { push: () => Promise.resolve(), intake, signal: stop.signal };
+  await consume(queue, read, testContext({ mode: ON_NODE }));
+  assert.deepEqual(findFetches().slice(0, 2), ["fetch 16", "fetch 1"]);
+});
+
 Deno.test("a job refuses exactlyOnce before it connects", async () => {
   const { queue, calls } = createQueue(1);
   const context = testContext({ mode: { kind: "whole_job", job: {} }, hasExactlyOnce: () => true });

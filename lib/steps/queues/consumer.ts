@@ -12,6 +12,7 @@ const MAX_EXTENSION_MS: Millis = 10_000;
 export class Consumer<Receipt> {
   readonly #held = new Set<Receipt>();
   #fetchCount: number = QUEUE_LIMITS.firstFetchCount;
+  #fetchBytes: number = QUEUE_LIMITS.fetchBytes;
   #failure: { readonly error: unknown } | undefined;
   #cancelExtension: Cancel | undefined;
 
@@ -35,8 +36,13 @@ export class Consumer<Receipt> {
   }
 
   /** Returns the messages in parts that each fit into a push. */
-  async fetch(room: number, waitMs: Millis): Promise<QueueMessage<Receipt>[][]> {
+  async fetch(
+    room: number,
+    waitMs: Millis,
+    mostBytes: number = Infinity,
+  ): Promise<QueueMessage<Receipt>[][]> {
     this.throwIfFailed();
+    this.#fetchBytes = Math.min(QUEUE_LIMITS.fetchBytes, mostBytes);
     const count = Math.min(room, this.#fetchCount);
     return this.#holdInParts(await this.#call(() => this.queue.fetch(count, waitMs)));
   }
@@ -63,7 +69,7 @@ export class Consumer<Receipt> {
       totalBytes += bytes;
     }
     if (messages.length > 0) {
-      const fitting = Math.ceil(QUEUE_LIMITS.fetchBytes * messages.length / (totalBytes + 1));
+      const fitting = Math.ceil(this.#fetchBytes * messages.length / (totalBytes + 1));
       this.#fetchCount = Math.min(fitting, 8 * this.#fetchCount, QUEUE_LIMITS.fetchCount);
     }
     return parts;

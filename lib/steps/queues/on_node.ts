@@ -39,7 +39,7 @@ export class NodeConsumption<Receipt> {
     try {
       while (!signal.aborted) {
         const room = intake?.findRoom() ?? Infinity;
-        await this.#pass(await this.consumer.fetch(room, WAIT_MS));
+        await this.#pass(await this.consumer.fetch(room, WAIT_MS, intake?.getFetchBytes?.()));
         await this.#showLag();
         if (room === 0) await intake?.waitForRoom();
       }

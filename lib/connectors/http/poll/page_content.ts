@@ -136,7 +136,11 @@ export async function unpackPage(
 }
 
 /** Removes the encodings that the first bytes do not show. Throws FileError. */
-async function decodeBody({ bytes, headers }: PageResponse, slices: Slices, reserve: ReserveBody): Promise<Buffer> {
+async function decodeBody(
+  { bytes, headers }: PageResponse,
+  slices: Slices,
+  reserve: ReserveBody,
+): Promise<Buffer> {
   const encoding = headers.get("content-encoding")?.toLowerCase();
   if (bytes.length === 0 || (encoding !== "br" && encoding !== "deflate")) return bytes;
   const { pollPageBytes } = HTTP_STEP_LIMITS;

@@ -130,7 +130,12 @@ export class PageReader {
     const notices = noticesFor(status, `the response of ${response.url.host}`);
     const slices = new Slices(context);
     const maxItems = findItemLimit(context.freeMemoryBytes?.(), memory.mostBytes);
-    const unpacked = await unpackPage(response, { ...this.options, notices, maxItems }, slices, (bytes) => memory.reserveGrowing(bytes));
+    const unpacked = await unpackPage(
+      response,
+      { ...this.options, notices, maxItems },
+      slices,
+      (bytes) => memory.reserveGrowing(bytes),
+    );
     const reason = memory.whyTooLarge(unpacked.bytes.length);
     if (reason !== undefined) throw new PageError(`the response of ${host} ${reason}`, "none");
     await memory.reserveItems(unpacked.bytes, unpacked.records?.length);
