@@ -113,7 +113,7 @@ function* ordersFrom(firstId: number, count: number, hasKeys: boolean): Generato
 async function checkOutput(name: string, output: string, count: number): Promise<void> {
   const lines = (await Deno.readTextFile(output)).trimEnd().split("\n");
   const ids = lines.values().map((line) => JSON.parse(line))
-    .filter(({ status, net, gross }) => status === "new" && gross === net * 1.19)
+    .filter(({ status, net, gross }) => status === "new" && Math.abs(gross - net * 1.19) < 1e-6)
     .map(({ id }) => id);
   expectCount(name, lines.length, count);
   expectCount(name, new Set(ids).size, count);
