@@ -89,7 +89,7 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly typing?: Typing | undefined;
   /** Not set in a first pass. */
   readonly notices?: ReadNotices | undefined;
-  /** Is set for the reader whose records a source pushes. */
+  /** The memory of the run, for the reader whose records a source pushes. */
   readonly memory?: ReadMemory | undefined;
   /** Ends a first pass, which can read for long without a record. */
   readonly signal?: AbortSignal | undefined;

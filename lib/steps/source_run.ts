@@ -24,13 +24,13 @@ export type PartitionRead = {
 
 /** The part of the node's memory that one run has for what it reads. All sizes are totals, in bytes of memory. */
 export interface ReadMemory {
-  /** More than this can never fit. */
+  /** The largest reservation that can ever fit. */
   readonly mostBytes: number;
   /** Waits in turn until the run has at least `bytes`. Rejects when the run is stopped. */
   reserve(bytes: number): Promise<void>;
-  /** Returns all above `bytes`. */
+  /** Returns all memory above `bytes`. */
   lower(bytes: number): void;
-  /** Call between a push and the next read. Returns all above `keptBytes`, and can wait for room in the pipeline. */
+  /** Call between a push and the next read. Returns all memory above `keptBytes`, and can wait for room in the pipeline. */
   finish(keptBytes?: number): Promise<void>;
 }
 

@@ -24,12 +24,12 @@ export const MEMORY_LIMITS = {
   droppedResponseMs: 1_000,
   /** How long a blocked pipeline keeps its memory while others wait. */
   blockedHoldMs: 250,
-  /** Time after which it then asks again although no memory is spare; it doubles up to the maximum. */
+  /** Time after which a resting pipeline asks again although no memory is spare; it doubles up to the maximum. */
   restMs: 30_000,
   restMaxMs: 300_000,
   /** Share of the memory limit above which a crash is taken for a lack of memory. */
   tightShare: 0.7,
-  /** Such crashes in a row, after which pipelines start one at a time. */
+  /** Crashes in a row for lack of memory, after which pipelines start one at a time. */
   crashesForTrials: 2,
   /** How often a node that has crashed measures its memory. */
   trialCheckMs: 20,

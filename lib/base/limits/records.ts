@@ -8,7 +8,7 @@ export const RECORD_LIMITS = {
   postEndMs: 2_000,
   /** How long a waiting post keeps later ones out of a pipeline that gets no more room. */
   postTurnMs: 4_000,
-  /** How long its turn waits for the next try of a node that forwards it, and of a client after status 503. */
+  /** How long the turn of a post waits for the next try of a node that forwards it, and of a client after status 503. */
   forwardedTurnMs: 500,
   retriedTurnMs: 2_500,
   /** Records that a pipeline can always have waiting, although other pipelines have filled the node. */

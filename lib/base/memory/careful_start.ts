@@ -34,7 +34,7 @@ export class CarefulStart implements StartGate {
   readonly #waiting = new Map<string, PromiseWithResolvers<void>>();
   readonly #admitted = new Set<string>();
   #trial: Trial | undefined;
-  /** Since the start of the node or of the last trial. */
+  /** The time since the start of the node or of the last trial. */
   #calmMs: Millis = 0;
   #hasCrashed: boolean;
   #cancelCheck: Cancel = () => {};

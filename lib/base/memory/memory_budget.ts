@@ -6,7 +6,7 @@ export interface MemoryGauge {
   budgetBytes(): number;
   /** Returns the most that the idle node has free. */
   capacityBytes(): number;
-  /** Whether so much more fits now. Collects garbage before it says no. */
+  /** Whether `bytes` more fit into the process now. Collects garbage before it says no. */
   hasRoom(bytes: number): boolean;
   /** Whether the process has grown since its last full collection. */
   mayHaveGarbage(): boolean;
@@ -33,7 +33,7 @@ export interface MemoryClaim {
   take(bytes: number, signal?: AbortSignal): Promise<void> | undefined;
   /** Adds memory that is in use already, or returns some if `bytes` is negative. */
   add(bytes: number): void;
-  /** Returns all. What still waits is never granted. */
+  /** Returns all memory of the claim. What still waits is never granted. */
   close(): void;
 }
 
@@ -56,7 +56,7 @@ type Account = {
 export class MemoryBudget {
   /** Claims that wait, or are not small, oldest first. */
   readonly #line = new Set<Account>();
-  /** Those that want memory only when nobody else does. */
+  /** Resting pipelines, which want memory only when nobody else does. */
   readonly #patient = new Set<Wait>();
   #lineBytes = 0;
   #smallBytes = 0;

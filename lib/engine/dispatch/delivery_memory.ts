@@ -6,9 +6,9 @@ export interface DeliveringPipeline {
   /** See `StartGate`. */
   whenAdmitted(): Promise<void> | undefined;
   isBlocked(): boolean;
-  /** Drops what it has loaded and transformed. Its batches keep their receipts, and are loaded again. */
+  /** Drops what the pipeline has loaded and transformed. Its batches keep their receipts, and are loaded again. */
   stepBack(): void;
-  /** It may take batches again. */
+  /** Lets the pipeline take batches again. */
   wake(): void;
 }
 
@@ -30,7 +30,7 @@ export class DeliveryMemory {
   #waitsForStart = false;
   #blockedMs = 0;
   #rest: Rest | undefined;
-  /** Since the pipeline has last had no batches. */
+  /** Rests since the pipeline has last had no batches. */
   #restCount = 0;
 
   constructor(
@@ -123,7 +123,7 @@ export class DeliveryMemory {
     if (this.#blockedMs < MEMORY_LIMITS.blockedHoldMs) return;
     this.#blockedMs = 0;
     const abort = new AbortController();
-    // Its sink can return while those of the pipelines that have the memory do not.
+    // The sink of this pipeline can return while the holders of the memory stay blocked.
     const cancel = timers.after(backoffPause(REST, ++this.#restCount), () => abort.abort());
     const ended = budget.whenSpare(this.#claim.getBytes(), abort.signal).then(() => {
       cancel();

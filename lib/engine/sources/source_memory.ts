@@ -6,7 +6,7 @@ import type { ReadMemory } from "../../steps/mod.ts";
 export interface HeldRead {
   /** Whether others wait for that memory. The records are then accepted although the pipeline is full. */
   readonly isPressed: boolean;
-  /** Is aborted when that becomes true, or when the run ends. */
+  /** A signal that is aborted when `isPressed` becomes true, or when the run ends. */
   readonly pressed: AbortSignal;
 }
 

@@ -86,7 +86,7 @@ export class PipelineCore<R extends Item> {
     return this.#admission.recordCount;
   }
 
-  /** What transforms have added to them. */
+  /** The bytes that transforms have added to the batches in progress. */
   get growthBytes(): number {
     return this.#growth.bytes;
   }
