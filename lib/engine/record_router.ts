@@ -113,6 +113,8 @@ export class RecordRouter {
   progressError: string | undefined;
   /** Set while the load of the node is measured. */
   onBatchEnded: ((partition: Partition, slice: Slice) => void) | undefined;
+  /** Each is called when records have an outcome. */
+  readonly progressListeners = new Set<() => void>();
   readonly #options: RecordRouterOptions;
   readonly #repair: StoreRepair;
   readonly #committer: OffsetCommitter;
@@ -365,12 +367,17 @@ export class RecordRouter {
     return () => this.#listener = undefined;
   }
 
+  hasDeadLetters(pipelineId: string): boolean {
+    return this.#options.store.deadLetterCounts().some((it) => it.pipelineId === pipelineId);
+  }
+
   /** Records of the partition have an outcome. */
   onProgress(partition: Partition): void {
     // Before, its ledgers may have less than the replicated state.
     if (!this.nodeStart.isStarting) this.#committer.add(partition);
     this.#pausedReads.recount(partition);
     this.#onCapacityReleased();
+    for (const listener of this.progressListeners) listener();
   }
 
   /** See `OffsetCommitter.precede`. */

@@ -4,7 +4,7 @@ import type { Transform } from "node:stream";
 import { promisify } from "node:util";
 import * as zlib from "node:zlib";
 import { STEP_LIMITS } from "../base/mod.ts";
-import { FileError } from "./file_text.ts";
+import { cutMessage, FileError } from "./file_text.ts";
 
 /** Returns about `count` further bytes; none at the end. */
 export type Read = (count: number) => Promise<Buffer>;
@@ -115,7 +115,7 @@ export async function* unpackBytes(name: Compression, bytes: Buffer): AsyncGener
 }
 
 function broken(name: Compression, cause: string): FileError {
-  return new BrokenCompressionError(`is not a complete ${name} file (${cause}); copy it again`);
+  return new BrokenCompressionError(cutMessage(`is not a complete ${name} file (${cause}); copy it again`));
 }
 
 /**

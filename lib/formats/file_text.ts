@@ -43,6 +43,11 @@ export class ContentError extends FileError {
   }
 }
 
+/** Returns the message for a file that ends too early. */
+export function cutMessage(text: string): Message {
+  return { text, failureKind: "file_cut" };
+}
+
 /** The file can be read in two ways, and an option must decide. Its records wait, and none becomes a dead letter. */
 export class DoubtError extends ContentError {}
 

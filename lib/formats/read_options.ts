@@ -76,8 +76,8 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly isForwardOnly?: boolean;
   /** Gets the columns of a header or schema. `isResumed`: the file has had records. Throws FileError. */
   readonly checkColumns?: ((names: readonly string[], isResumed: boolean) => void) | undefined;
-  /** Whether a quote or JSON value that is open at the end of the file ends the read. Else it becomes a dead letter. */
-  readonly refusesOpenEnd?: boolean;
+  /** A file is an error if it ends within a value, or with `line` also within a last line that is no record. */
+  readonly refusesOpenEnd?: "value" | "line" | undefined;
   /** Of a workbook. */
   readonly sheet?: string | undefined;
   /** Names of sheets, with `*` and `?`. */

@@ -42,6 +42,7 @@ export async function openReader(
     throw new FileError({
       text: `is ${found}, not ${name}; set format: ${found}`,
       options: [["format", found]],
+      failureKind: "file_format",
     });
   }
   const namesSheet = options.sheet !== undefined || options.sheets?.includes("*") === false;
@@ -71,7 +72,7 @@ async function textFormatOf(file: ReadableFile, options: ReadOptions): Promise<F
   const head = await (await openText(file, encoding)).read(SNIFFED_BYTES);
   const start = head.toString().split(/\r*\n|\r/).slice(skipRows).join("\n").trimStart();
   if (/^<(\?xml|!doctype|html|table)/i.test(start)) {
-    throw new FileError("is XML or HTML; save it as CSV");
+    throw new FileError({ text: "is XML or HTML; save it as CSV", failureKind: "file_html" });
   }
   return /^(\{\s*["}]|\[\s*([[\]{"\d-]|$)|$)/.test(start) ? "json" : "csv";
 }

@@ -4,7 +4,7 @@ import { MEMORY_LIMITS, STEP_LIMITS } from "../base/mod.ts";
 import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
 import {
-  ContentError,
+  ContentError, cutMessage,
   type DetectFormat,
   type DoubtfulFooter,
   type Ending,
@@ -177,13 +177,13 @@ export class TextReader implements RecordReader {
     const records = this.#cut(format, "resting");
     if (records.length > 0) return records;
     if (this.#need !== undefined || ["", NO_LINE_END.waitsFor].includes(this.waitsFor)) {
-      return this.#cut(format, fileEnding);
+      const line = this.#mark.lineBreaks + 1;
+      const last = this.#cut(format, fileEnding);
+      if (!last.hasErrors || this.options.refusesOpenEnd !== "line") return last;
+      throw new ContentError(cutMessage(`ends within line ${line}; complete the file, or correct that line`));
     }
-    throw new ContentError(
-      `line ${
-        this.#mark.lineBreaks + 1
-      } lacks ${this.waitsFor}; complete the file, or correct that line`,
-    );
+    const problem = `line ${this.#mark.lineBreaks + 1} lacks ${this.waitsFor}`;
+    throw new ContentError(cutMessage(`${problem}; complete the file, or correct that line`));
   }
 
   /** Only the end of a complete file says which lines are its footer. */

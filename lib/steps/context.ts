@@ -3,6 +3,7 @@ import type { Clock, Rng, Timers } from "../base/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import type { Stage } from "../model/pipeline/mod.ts";
 import type * as capabilities from "./capabilities/capabilities.ts";
+import type { LoadJournal } from "./journal/load_journal.ts";
 import type { Mode } from "./mode.ts";
 import type { Notice } from "./notice.ts";
 import type { StepStatus } from "./step_status.ts";
@@ -21,6 +22,8 @@ export type StepContext = {
    * secret replaces a step, but not this state. It ends when the stage's options change or its pipeline is deleted.
    */
   readonly keep: <State>(key: string, create: () => State) => State;
+  /** A job gives it to its sources and sinks. */
+  readonly ending?: JobEnding | undefined;
   readonly files: FileAccess;
   /** The folder for temporary files; by default the system's. */
   readonly spoolDir?: string | undefined;
@@ -31,6 +34,14 @@ export type StepContext = {
   readonly redact?: (text: string) => string;
   /** Adds a secret that another system has issued, such as an access token, to the redacted values. */
   readonly addSecret?: (value: string) => void;
+};
+
+/** What a step leaves for the end of its job. */
+export type JobEnding = {
+  /** What a sink writes or commits then. */
+  output?: capabilities.JobOutput;
+  /** A source acknowledges its last records, after the commit of the outputs. An error fails the job. */
+  acknowledge?: () => Promise<void>;
 };
 
 /** The context of a source that declares the capabilities `Names`. */
@@ -64,6 +75,8 @@ export type SinkContext<Names = never> =
     readonly stage?:
       & Pick<Stage, "ordering" | "parallelism">
       & Partial<Pick<Stage, "batch" | "config">>;
+    /** Set in a job if the only source of the pipeline has a list of loads, or syncs. */
+    readonly journal?: LoadJournal | undefined;
     /** Whether the sink is the `dlq` of its pipeline. */
     readonly takesDeadLetters?: boolean | undefined;
     /** Whether the node is stopping. The sink then ends its call after the open write, with the results so far. */

@@ -1,7 +1,60 @@
 /** The entries in the list of loads, which says what the target of a job with a data directory has. */
 import { hash } from "node:crypto";
 import * as z from "zod";
-import type { Range } from "./ranges.ts";
+import type { LoadChecks } from "./options/load_checks.ts";
+import type { Range, Ranges } from "./ranges.ts";
+import type { ResumePoint } from "./source_run.ts";
+
+/** What the rest of its pipeline means for a source. */
+export type LoadRules = {
+  readonly checks: LoadChecks;
+  /**
+   * Whether the pipeline comes from `copy`, as its name or `loadChecks` shows. A copy reads its input again in place of storing waiting
+   * records. Any other pipeline can also run on a node, so one table or query gives the same records as there.
+   */
+  readonly isCopy: boolean;
+  /** Whether a step drops the records that earlier runs have had. */
+  readonly dropsRepeats: boolean;
+  /** The key by which all sinks update rows, if their options name one. */
+  readonly key: readonly string[];
+  /** Whether all sinks update rows, by `key` or by the key of the source's table. */
+  readonly updates: boolean;
+  /** Whether each table has targets of its own, which all sinks can replace. */
+  readonly canReplace: boolean;
+  /** Whether tables of one name in different schemas have different targets. */
+  readonly namesSchemas: boolean;
+  /** Whether an expression reads the name of a record's file, so that the rows of a copy can differ. */
+  readonly readsFileNames: boolean;
+  /** Whether the source has the option `sync`. */
+  readonly syncs: boolean;
+};
+
+/** When the engine stores the records of a source: if they wait, before their delivery, or not at all. */
+export type Storage = "late" | "first" | "never";
+
+/** The records of one batch, and what they change in their entry. A part without records marks an end. */
+export interface LoadPart<L extends Load = Load> {
+  readonly id: string;
+  readonly count: number;
+  /** `indexes` counts the records of the part from 1. */
+  onWritten?(load: L, indexes: Ranges): L;
+  /** All earlier parts, and the first `count` records, are finished. */
+  onSettled(load: L, count: number): L;
+  /** Returns the metadata `load` of the dead letter of a record. */
+  stampOf?(index: number, payload: Uint8Array): string;
+}
+
+/** The positions in a data directory that has no list of loads yet. */
+export type EarlierProgress = {
+  /** The paths of the source, as they were written then. */
+  readonly paths: readonly string[];
+  /** By partition. `written` is the highest number in the target, which differs after a kill or a restore. */
+  readonly points: ReadonlyMap<number, ResumePoint & { readonly written?: bigint | undefined }>;
+  /** Whether the target was restored, so that it has only the rows up to `written`. */
+  readonly isRestored: boolean;
+  /** The files and objects that copies of 0.6.0 without a key have begun to load. */
+  readonly files: readonly { readonly name: string; readonly version?: number | undefined }[];
+};
 
 const MARK = z.object({
   offset: z.number(),

@@ -25,13 +25,16 @@ export type {
 export { baseNumber } from "./numbering.ts";
 export { type Advice, adviceOf, STEP_ADVICE } from "./advice.ts";
 export * from "./column_entries.ts";
-export { lettersOf } from "./names.ts";
+export { lettersOf, matchesPattern } from "./names.ts";
 export { STARS, withoutQuoted } from "./quoted_values.ts";
 export { isSimilarName } from "./similar_names.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { inSlices, Slices } from "./in_slices.ts";
+export { LoadJournal } from "./journal/load_journal.ts";
+export { LoadList } from "./journal/load_list.ts";
 export * from "./loads.ts";
 export * from "./ranges.ts";
+export * from "./read_again.ts";
 export { withTimeLimit } from "./time_limit.ts";
 export { keepState } from "./keep_state.ts";
 export { KEY_BYTES, restartRemedy } from "./job.ts";

@@ -13,8 +13,8 @@ type Standing = Omit<Message, "text"> & {
 type Coded = Pick<Warning, "code" | "remedy">;
 
 export type Notice =
-  /** The stage is blocked for this reason. */
-  | Standing & { readonly kind: "wait" }
+  /** The stage is blocked for this reason. With `isPermanent`, no retry can help, so a job ends. */
+  | Standing & { readonly kind: "wait"; readonly isPermanent?: boolean }
   /** The stage works, but its results may not be what the user expects. */
   | Standing & Coded & {
     readonly kind: "warning";

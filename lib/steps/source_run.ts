@@ -65,6 +65,11 @@ export interface Progress {
   committed(): { readonly offset: bigint; readonly position: Uint8Array | undefined };
   /** Whether a record is finished, also above the committed offset. Its dead letter is stored only by that commit, or by a stop. */
   isFinished?(sequence: bigint): boolean;
+  /**
+   * For a job. Waits until the dead letters so far are in their file. Returns false while finished records can still be
+   * lost, since a sink writes them at the end of the job.
+   */
+  secureFinished?(): Promise<boolean>;
   /** Sets a position without a record. The position is committed when all earlier records are finished. */
   mark(position: Uint8Array): void;
   /** The highest record number that the partition had at the start of the run. New numbers must be higher. */

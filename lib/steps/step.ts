@@ -11,9 +11,7 @@ import type { InputKind, PartitionRead } from "./source_run.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
 export type * from "./capabilities/capabilities.ts";
-export type * from "./capabilities/sync_ports.ts";
 export type * from "./context.ts";
-export type * from "./increment.ts";
 export * from "./mode.ts";
 export * from "./notice.ts";
 export type * from "./options/written.ts";
@@ -24,7 +22,7 @@ export type {
   InputTable,
   TableRules,
 } from "./plan/facts.ts";
-export type { ColumnPlan, Conversion, LoadPlan, TablePatch, TablePlan } from "./plan/plan.ts";
+export type { ColumnPlan, Conversion, LoadPlan, TableDefinition, TablePatch, TablePlan } from "./plan/plan.ts";
 export type * from "./source_run.ts";
 export * from "./step_errors.ts";
 export type * from "./step_status.ts";
@@ -74,6 +72,8 @@ export type SourceKind<Options = unknown> =
     readonly input: (written: Written) => InputKind;
     /** Says what is lost while the pipeline is blocked, if the input cannot wait. */
     readonly whyCannotWait?: (written: Written) => string;
+    /** Whether a job that continues at the position of the source refuses a target that has lost all its rows. */
+    readonly needsFilledTargets?: (written: Written) => boolean;
     /** Finds the sinks of the same pipeline whose output the source would read. */
     readonly checkLoop?: (
       source: ConfiguredStep,

@@ -91,7 +91,7 @@ class Dedupe {
     private readonly options: Options,
     private readonly context: TransformContext<"keys">,
   ) {
-    const { clock, rng, mode, pipelineId, stageId } = context;
+    const { clock, rng } = context;
     this.#seen = new SeenKeys(options.within, options.maxKeys, rng.next() * 2 ** 32 | 0);
     this.#seen.capacity = Math.min(options.maxKeys, STEP_LIMITS.dedupeKeysMin);
     this.#originals = new Originals(context.backlog);
@@ -106,7 +106,7 @@ class Dedupe {
     });
     context.watchDeadLetters?.((record) => this.#onDeadLetter(record));
     this.#rewindCount = context.backlog?.rewindCount();
-    this.#kept = mode.job?.keptKeys?.(pipelineId, stageId);
+    this.#kept = context.keptKeys;
     this.#shared = this.#openShared();
     this.#wallOffsetMs = clock.wall() - clock.monotonic();
     const step = transformEach(
@@ -179,6 +179,7 @@ class Dedupe {
 
   /** A later `split` has added to the key of the record that this step has seen. */
   #onDeadLetter(record: StepRecord): void {
+    this.#kept?.onDeadLetter(record);
     const { idempotencyKey: key } = record;
     for (let length = 0; length <= key.length; length++) {
       if (length > 0 && length < key.length && key[length] !== SLASH) continue;

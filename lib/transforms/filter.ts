@@ -32,6 +32,7 @@ table behind a filter.`,
   check: ({ where }) => checkExpression("where", where),
   rows: {
     keepsTables: (config) => !/metadata/.test([...config.values()].join()),
+    passesIf: (config) => config.get("where"),
     filtersByPayload: (config) =>
       !config.has("deletes") && /record\.json/.test([...config.values()].join()),
   },

@@ -47,6 +47,7 @@ Deno.test("dedupe knows the keys of an earlier run until their time is over", as
     const stored = new Map<Uint8Array, number>();
     const kept: KeptKeys = {
       add: (key, seenAt) => void stored.set(Uint8Array.from(key), seenAt),
+      onDeadLetter() {},
       load(sinceMs, take) {
         for (const [key, seenAt] of stored) if (seenAt > sinceMs) take(key, seenAt);
         return Promise.resolve();
@@ -54,8 +55,8 @@ Deno.test("dedupe knows the keys of an earlier run until their time is over", as
     };
     const run = (atMs: number, ids: number[]): Promise<string> => {
       const clock = { monotonic: () => 0, wall: () => Date.UTC(2026, 0) + atMs };
-      const mode = { kind: "continuing_job", job: { keptKeys: () => kept } } as const;
-      return passes("id", ids.map((id) => ({ id })), testContext({ clock, mode }));
+      const mode = { kind: "continuing_job", job: {} } as const;
+      return passes("id", ids.map((id) => ({ id })), testContext({ clock, mode, keptKeys: kept }));
     };
     assert.equal(await run(0, [1, 2]), "11");
     assert.equal(await run(pauseMs, [1, 3, 2]), pauseMs < hourMs ? "010" : "111", `${pauseMs} ms`);

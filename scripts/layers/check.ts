@@ -8,6 +8,7 @@ import { nativePathProblem } from "./local_paths.ts";
 import { connectorOf, type Place, placeOf } from "./place.ts";
 import { importedNames, impurity } from "./purity.ts";
 import { ASYNC_FILES, CLOCK_FILES, ROOT_FILES } from "./table/exceptions.ts";
+import { upwardCall } from "./upward_calls.ts";
 import { findViolations, type Violation } from "./violation.ts";
 
 const TABLE = "scripts/layers/table/";
@@ -34,7 +35,8 @@ export function checkSource(source: ts.SourceFile, connectors: Connectors): Viol
     const specifier = specifierOf(node);
     if (specifier !== undefined) return importProblem(specifier, place, connector);
     if (mayReadClock) return undefined;
-    return nativePathProblem(node, place.folder) ?? impurity(node, place.folder, isPure, imported);
+    return upwardCall(node, source) ?? nativePathProblem(node, place.folder) ??
+      impurity(node, place.folder, isPure, imported);
   });
 }
 

@@ -34,6 +34,9 @@ export function importProblem(
   if (connectorOf(target) !== undefined) return connectorImportProblem(file, specifier);
   const isStepCode = connector !== undefined || STEP_FOLDERS.includes(folder);
   if (isStepCode && STEP_FOLDERS.includes(to.folder)) return stepPartProblem(from, to, connector);
+  // A subfolder above the steps can list the parts of theirs that it uses.
+  const parts = layer.subfolders[from.subfolder ?? ""]?.folders;
+  if (STEP_FOLDERS.includes(to.folder) && parts?.includes(folderPathOf(to))) return undefined;
   return componentProblem(from, to);
 }
 

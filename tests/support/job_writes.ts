@@ -5,7 +5,7 @@ import { systemClock } from "../../lib/base/system.ts";
 import { openStep } from "../../lib/engine/catalog/open_step.ts";
 import { call, record, testContext } from "../../lib/steps/fixtures_test.ts";
 import { StageNotices } from "../../lib/steps/stage_notices.ts";
-import type { JobOutput, SinkKind } from "../../lib/steps/step.ts";
+import type { JobEnding, SinkKind } from "../../lib/steps/step.ts";
 
 /** Writes the payloads and commits. Returns the warnings. Throws if the sink refuses the job or a record. */
 export async function writeInJob(
@@ -14,25 +14,24 @@ export async function writeInJob(
   payloads: readonly unknown[],
   folder?: string,
 ): Promise<readonly string[]> {
-  const outputs: JobOutput[] = [];
+  const ending: JobEnding = {};
   const status = new StageNotices(systemClock);
-  const addOutput = (_pipeline: string, _stage: string, output: JobOutput) =>
-    void outputs.push(output);
   const context = testContext({
     ...folder && { folder },
     status,
     stage: { ordering: "partition", parallelism: 1 },
-    mode: { kind: "whole_job", job: { addOutput } },
+    mode: { kind: "whole_job", job: {} },
+    ending,
   });
   const sink = openStep(kind, options, context);
   try {
     const results = await call(sink, payloads.map((it) => record(it)));
     assert.deepEqual(results.filter((it) => it !== "done"), []);
-    for (const output of outputs) await output.prepare();
-    for (const output of outputs) await output.commit();
+    await ending.output?.prepare();
+    await ending.output?.commit();
     return status.warnings;
   } finally {
-    for (const output of outputs) await output.close();
+    await ending.output?.close();
     await sink.close();
   }
 }

@@ -1,7 +1,7 @@
 import { createProblem, type Problem } from "../../base/mod.ts";
 import { findEditEffects } from "../../engine/catalog/mod.ts";
 import type { JobNode } from "./job_node.ts";
-import { findListedSource } from "./loads/listed_source.ts";
+import { findListedSource } from "../../loads/mod.ts";
 
 /** What `apply` would warn of, and records that this run leaves waiting for another one. */
 export function findChangeWarnings({ specs, earlierSpecs, records }: JobNode): Problem[] {

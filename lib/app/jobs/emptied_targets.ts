@@ -1,8 +1,8 @@
 /** Notices an emptied target of a source that continues at a position, and so has no list of loads. */
-import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import type { Sinks } from "../../loads/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
 import { NO_SHAPE } from "../../model/record/mod.ts";
 import { type DeclaredTables, PermanentError } from "../../steps/mod.ts";
-import type { JobPlans } from "./job_plans.ts";
 
 const ANY_RECORDS: DeclaredTables = {
   tables: [{ metadata: new Map(), shape: NO_SHAPE, isTransformed: true }],
@@ -10,14 +10,15 @@ const ANY_RECORDS: DeclaredTables = {
 };
 
 /** Call it if earlier runs of the pipeline have delivered records. Throws PermanentError. */
-export async function checkFilledTargets(spec: PipelineSpec, plans: JobPlans): Promise<void> {
+export async function checkFilledTargets(all: Sinks): Promise<void> {
+  const { spec } = all;
   const isRouted = spec.edges.some(({ condition }) => condition !== undefined) ||
     spec.stages.some(({ routingRules }) => routingRules.length > 0);
   const sinks = spec.stages.filter(({ stageType }) => stageType === "sink");
   // Otherwise a sink can have got none of the delivered records.
   if (isRouted && sinks.length > 1) return;
   for (const { id } of sinks.filter(keepsOneTarget)) {
-    const { tables } = await plans.use(spec.id, id, (it, signal) => it.plan(ANY_RECORDS, signal));
+    const { tables } = await all.use(id, (it, signal) => it.plan(ANY_RECORDS, signal));
     const empty = tables.find(({ action, hasData }) => action === "create" || hasData === false);
     if (empty === undefined) continue;
     throw new PermanentError(

@@ -1,18 +1,14 @@
 /** Makes pipelines forget their earlier runs. */
 import { join } from "../../base/paths/mod.ts";
-import { ConveyorError, DELIVERY_LIMITS, type Millis, type Timers } from "../../base/mod.ts";
+import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";
-import type { RecordRouter } from "../../engine/mod.ts";
+import { JobKeys } from "../../engine/mod.ts";
 import { getOwnedPartitions } from "../../cluster/state/mod.ts";
 import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
-import { JobKeys } from "./job_keys.ts";
 import type { JobNode } from "./job_node.ts";
-import { removeKeptTypes } from "./kept_types.ts";
-import { findListedSource } from "./loads/listed_source.ts";
-import { readState, statePathOf, writeState } from "./loads/state_file.ts";
+import { dropWaiting, findListedSource, readState, removeKeptTypes, statePathOf, writeState } from "../../loads/mod.ts";
 
 /**
  * Has the ids of the pipelines until they are reset. Dropping a record moves the offset past it, so the
@@ -101,31 +97,4 @@ async function resetSource(
     });
   }
   await plane.propose({ type: "delete_offsets", sourceId, partition: undefined });
-}
-
-export async function dropWaiting(
-  records: RecordRouter,
-  pipelineId: string,
-  sourceId: string,
-): Promise<void> {
-  for (const partition of records.buffer.source(sourceId).partitions()) {
-    for (const slice of takeWaiting(partition, pipelineId, "all")) {
-      await drop(records, partition, slice);
-    }
-  }
-}
-
-export function* takeWaiting(
-  partition: Partition,
-  pipelineId: string,
-  which: "all" | "replayed",
-): Generator<Slice> {
-  const limits = { records: DELIVERY_LIMITS.batchRecords, bytes: DELIVERY_LIMITS.batchBytes };
-  const options = { isOwner: which === "all" };
-  for (let slice; (slice = partition.take(pipelineId, limits, options)) !== undefined;) yield slice;
-}
-
-export async function drop(records: RecordRouter, lane: Partition, slice: Slice): Promise<void> {
-  await records.writer.settle(lane, slice, { outcomes: STATUS.filtered, deadLetters: [] });
-  records.onProgress(lane);
 }

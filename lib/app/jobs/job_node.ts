@@ -4,7 +4,8 @@ import { FatalError, type Incarnation, nodeId, STOP_GRACE_MS } from "../../base/
 import { randomHex, systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { Config } from "../../base/config/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
-import { Dispatcher, PipelineStatsReader, RecordRouter, SourceManager } from "../../engine/mod.ts";
+import { Dispatcher, Feed, PipelineStatsReader, RecordRouter, SourceManager, type StepAccess, type StepService } from "../../engine/mod.ts";
+import type { JobStores } from "../../loads/mod.ts";
 import type { CompiledPipeline } from "../../model/manifest/mod.ts";
 import {
   findGrowthLimits,
@@ -14,7 +15,7 @@ import {
 } from "../../base/memory/mod.ts";
 import { openMigratedDataDir } from "../migration/mod.ts";
 import { type ControlPlane, startNode } from "../../cluster/node/mod.ts";
-import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import {
   type Command,
   findUnchanged,
@@ -22,14 +23,12 @@ import {
   WHOLE_PIPELINE,
 } from "../../cluster/state/mod.ts";
 import { AllowedFiles, StandardInput } from "../../formats/mod.ts";
-import type { Mode } from "../../steps/mod.ts";
 import { Mirrors, toReplacement } from "../../engine/catalog/mod.ts";
 import {
   createMemoryDir,
   type DataDir,
   FILE_NAMES,
   type MemoryDir,
-  type RecordStore,
 } from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { portWithoutPeers } from "../../cluster/transport/without_peers.ts";
@@ -59,17 +58,10 @@ export type JobNodeOptions = {
   readonly onFatal: (error: FatalError) => void;
 };
 
-export type JobNode = {
+export type JobNode = JobStores & {
   readonly dataDir: string | undefined;
-  /** As they are stored. */
-  readonly specs: readonly PipelineSpec[];
-  /** The pipelines of the data directory before this run, by id; also those of other jobs. */
-  readonly earlierSpecs: ReadonlyMap<string, PipelineSpec>;
-  readonly plane: ControlPlane;
-  readonly store: RecordStore;
-  readonly records: RecordRouter;
   readonly standardInput: StandardInput;
-  start(mode: Mode, options: { readonly readsSources: boolean }): Delivery;
+  start(access: Pick<StepAccess, "mode" | "journals" | "jobKeys" | "onNotice">): Delivery;
   /** Stops sources and delivery, and commits the offsets. The records stay readable. */
   finish(): Promise<void>;
   close(): Promise<void>;
@@ -77,9 +69,13 @@ export type JobNode = {
 
 export type Delivery = {
   readonly stats: PipelineStatsReader;
-  readonly sources: SourceManager | undefined;
+  /** The built-in transforms and sinks, by pipeline and stage. */
+  readonly steps: ReadonlyMap<string, ReadonlyMap<string, StepService>>;
   readonly held: Dispatcher["held"];
   readonly audit: Dispatcher["audit"];
+  openFeed(pipelineId: string, source: Stage, signal: AbortSignal): Feed;
+  /** Runs the sources with these ids as a node does. */
+  startSources(only: ReadonlySet<string>): SourceManager;
 };
 
 const ID = nodeId(1);
@@ -129,13 +125,13 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
   return {
     ...{ dataDir, earlierSpecs, plane, records, standardInput, finish, store: dir.records },
     specs: pipelines.map(({ spec }) => plane.localState.pipelines.get(spec.id)?.spec ?? spec),
-    start(mode, { readsSources }) {
+    start(access) {
       const lent = {
         files: new AllowedFiles({ folders: "all", dataDir }),
         http: { add: () => () => {} },
         env: (name: string) => Deno.env.get(name),
         freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
-        mode,
+        mode: access.mode,
         spoolDir: dataDir,
       };
       const mirrors = new Mirrors({
@@ -143,7 +139,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
         nodeId: 0,
         context: { ...common, ...lent },
       });
-      const stepAccess = { ...lent, mirrors };
+      const stepAccess = { ...lent, ...access, mirrors };
       const dispatcher = Dispatcher.start({
         ...{ ...common, records, stepAccess, certificates },
         limits: {
@@ -153,18 +149,20 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
           ...options.batchLimits,
         },
       });
-      // Their sinks get the tables that a source declares.
-      dispatcher.openPipelines(pipelines.map(({ spec }) => spec.id));
+      const steps = dispatcher.openPipelines(pipelines.map(({ spec }) => spec.id));
       const retention = { nodeId: ID, retentionMs: config.retention.filesMs };
-      const sources = readsSources
-        ? SourceManager.start({ ...common, records, stepAccess, held: dispatcher.held, retention })
-        : undefined;
+      const reading = { ...common, records, stepAccess, held: dispatcher.held };
+      let sources: SourceManager | undefined;
       stopDelivery = async () => {
         await sources?.stop();
         await dispatcher.stop(STOP_GRACE_MS);
       };
       return {
-        ...{ sources, stats: new PipelineStatsReader(records, dispatcher), held: dispatcher.held },
+        steps,
+        stats: new PipelineStatsReader(records, dispatcher),
+        held: dispatcher.held,
+        openFeed: (pipelineId, source, signal) => new Feed(pipelineId, source, { ...reading, signal }),
+        startSources: (only) => sources = SourceManager.start({ ...reading, retention, steps, only }),
         audit: () => dispatcher.audit(),
       };
     },

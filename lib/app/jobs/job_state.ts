@@ -1,16 +1,8 @@
 /** What the statistics of pipelines say about a job. */
-import type { Millis } from "../../base/mod.ts";
 import type { PipelineStats } from "../../engine/mod.ts";
+import type { Blockage } from "../../loads/mod.ts";
 
 export type Ledger = PipelineStats["ledger"];
-
-export type Blockage = {
-  /** `PIPELINE/STAGE`. */
-  readonly stage: string;
-  readonly reason: string;
-  /** Wall-clock time. */
-  readonly since: Millis;
-};
 
 export type JobProgress = {
   readonly finishedRecords: number;
@@ -23,10 +15,10 @@ export type JobProgress = {
 
 export function findBlockages(all: readonly PipelineStats[]): Blockage[] {
   return all.flatMap(({ pipelineId, stages }) =>
-    stages.flatMap(({ stageId, blockedBy: reason, blockedSince: since }) =>
+    stages.flatMap(({ stageId, blockedBy: reason, blockedSince: since, failureKind }) =>
       reason === undefined || since === undefined
         ? []
-        : { stage: `${pipelineId}/${stageId}`, reason, since }
+        : { pipelineId, stageId, reason, since, failureKind }
     )
   );
 }

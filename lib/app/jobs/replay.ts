@@ -2,35 +2,26 @@
  * Delivers the dead letters of a file again. The file stays as it is until no replayed record waits, so a
  * replayed record that a killed run has left in the store is still in the file.
  */
-import type { Warn } from "./job_problems.ts";
-import { ConveyorError, createProblem, FatalError } from "../../base/mod.ts";
+import { ConveyorError, createProblem, FatalError, type Problem } from "../../base/mod.ts";
 import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";
 import { encodeDeadLetterInfo, RecordSelection } from "../../engine/mod.ts";
 import { identitiesOf } from "../../engine/catalog/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
-import { drop, takeWaiting } from "./from_start.ts";
+import { drop, findEntry, KEYS_STAMP, type ReadRejects, type RejectedRecord, type Sinks, takeWaiting, type Warn } from "../../loads/mod.ts";
 import type { JobNode } from "./job_node.ts";
-import { findEntry, type RejectPlace } from "./reject_place.ts";
 
-export type RejectedRecord = RejectPlace & {
-  /** `FILE:LINE`. */
-  readonly location: string;
-  readonly pipelineId: string;
-  /** An encoded `common.Record`. */
-  readonly record: Uint8Array;
-};
-
-/** Reads the dead letters of the job's pipelines, each time from the first on. */
-export type ReadRejects = () => AsyncGenerator<RejectedRecord>;
-
-/** Of one write. */
-const [GROUP_RECORDS, GROUP_BYTES] = [1_000, 4 * 2 ** 20];
+/** The limits of one write. */
+const GROUP_RECORDS = 1_000;
+const GROUP_BYTES = 4 * 2 ** 20;
 
 export class Replay {
   /** Dead letters that have entered their pipeline, from the start of the file. */
   count = 0;
   /** Undefined at the end of the file. */
   #next: RejectedRecord | undefined;
+  /** The sinks that have the keys of a table, and those keys as its dead letters name them. */
+  #lent: { readonly sinks: Sinks; readonly keys: string } | undefined;
+  readonly #errors: Problem[] = [];
 
   private constructor(
     private readonly node: JobNode,
@@ -61,15 +52,17 @@ export class Replay {
   }
 
   /** Adds as many as there is room for. */
-  async feed(): Promise<void> {
+  async feed(sinks: ReadonlyMap<string, Sinks>): Promise<void> {
     while (this.#next !== undefined) {
       const { pipelineId } = this.#next;
       const key = placeKeyOf(this.#next);
+      const keys = keysOf(this.#next);
+      if (!await this.#lend(sinks.get(pipelineId) as Sinks, keys)) return;
       const room = Math.min(GROUP_RECORDS, this.node.records.buffer.freeCapacity([pipelineId]));
       const group: RejectedRecord[] = [];
       for (let bytes = 0; group.length < room && bytes < GROUP_BYTES; await this.#advance()) {
         const letter: RejectedRecord | undefined = this.#next;
-        if (letter === undefined || placeKeyOf(letter) !== key) break;
+        if (letter === undefined || placeKeyOf(letter) !== key || keysOf(letter) !== keys) break;
         group.push(letter);
         bytes += letter.record.length;
       }
@@ -79,8 +72,28 @@ export class Replay {
     }
   }
 
+  /** Gives the sinks their own options again. Returns the errors of all their commits. */
+  async endKeys(commits: boolean): Promise<Problem[]> {
+    const { errors = [] } = await this.#lent?.sinks.commit(commits) ?? {};
+    this.#lent = undefined;
+    this.#errors.push(...errors.map(({ code, text, failureKind }) => createProblem(code, { text, failureKind })));
+    return [...this.#errors];
+  }
+
   async close(): Promise<void> {
     await this.letters.return(undefined);
+  }
+
+  /** Returns false while records wait that need other keys. */
+  async #lend(sinks: Sinks, keys: string | undefined): Promise<boolean> {
+    const lent = this.#lent;
+    if (keys === lent?.keys && (lent === undefined || lent.sinks === sinks)) return true;
+    if (countReplayed(this.node) > 0) return false;
+    await this.endKeys(true);
+    if (keys === undefined) return true;
+    sinks.reopen(JSON.parse(keys), false);
+    this.#lent = { sinks, keys };
+    return true;
   }
 
   async #advance(): Promise<void> {
@@ -117,6 +130,10 @@ export class Replay {
         if (!(error instanceof ConveyorError && error.code === "resource_exhausted")) throw error;
       });
   }
+}
+
+function keysOf({ record }: RejectedRecord): string | undefined {
+  return new StepRecord(record).metadata.get(KEYS_STAMP);
 }
 
 function placeKeyOf({ pipelineId, stageId, place, sinks }: RejectedRecord): string {

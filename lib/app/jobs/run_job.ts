@@ -7,11 +7,10 @@ import { FILE_NAMES } from "../../cluster/storage/mod.ts";
 import { findReplayHazard } from "../../engine/catalog/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
-import { drainDeadLetters } from "./dead_letters.ts";
+import { JobKeys } from "../../engine/mod.ts";
+import { drainDeadLetters, Faults, findListedSource, findLoadedWarnings, type JobInput, readsKeysAgain, readState, statePathOf, type Warn } from "../../loads/mod.ts";
 import { resetPipelines } from "./from_start.ts";
-import { Job } from "./job.ts";
-import { JobFaults } from "./job_faults.ts";
-import { JobKeys } from "./job_keys.ts";
+import { JobRun } from "./job.ts";
 import {
   createJobMemory,
   hasStores,
@@ -19,22 +18,16 @@ import {
   type JobNodeOptions,
   openJobNode,
 } from "./job_node.ts";
-import type { JobInput, JobOptions, JobResult } from "./job_options.ts";
-import type { Warn } from "./job_problems.ts";
-import { openKeptTypes } from "./kept_types.ts";
-import { findLoadedWarnings } from "./loads/edit_warnings.ts";
-import { findListedSource } from "./loads/listed_source.ts";
-import { readState, statePathOf } from "./loads/state_file.ts";
-import { TableLoads } from "./loads/table_loads.ts";
+import type { JobOptions, JobResult } from "./job_options.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, Replay } from "./replay.ts";
 
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(given: JobOptions): Promise<JobResult> {
   await using cleanUp = new AsyncDisposableStack();
-  const faults = new JobFaults(given.listener);
+  const faults = new Faults(given.listener);
   const options = {
     ...given,
-    listener: faults.listener,
+    listener: { ...faults.listener, onProgress: given.listener.onProgress.bind(given.listener) },
     storage: await findStorage(given, cleanUp),
   };
   const { input, listener, isFromStart } = options;
@@ -46,8 +39,7 @@ export async function runJob(given: JobOptions): Promise<JobResult> {
     if (!isFromStart && input.kind !== "replay") findLoadedWarnings(node).forEach(warn);
     const replay = input.kind === "replay" ? await openReplay(node, input, warn) : undefined;
     const keys = dataDir === undefined ? undefined : await JobKeys.open(dataDir, node.specs, warn);
-    const types = dataDir === undefined ? undefined : await openKeptTypes(dataDir, node.specs);
-    const result = await new Job(node, { ...options, warn, faults, keys, types, replay }).run()
+    const result = await JobRun.run(node, { ...options, faults, keys, replay })
       .finally(() => replay?.close());
     const waitingReplays = countReplayed(node);
     if (input.kind === "replay" && replay && waitingReplays === 0) await input.remove(replay.count);
@@ -92,7 +84,7 @@ async function openReplay(
     const sources = node.dataDir
       ? spec.stages.flatMap((it) => findListedSource(spec, it) ?? [])
       : [];
-    if (sources.some((it) => TableLoads.readsKeysAgain(node, it))) return undefined;
+    if (sources.some((it) => readsKeysAgain(node.specs, it))) return undefined;
     const text = findReplayHazard(spec, sources.some(({ lendsKeys }) => lendsKeys));
     if (text === undefined || isForced) continue;
     throw new FatalError(

@@ -15,7 +15,7 @@ import {
 import { Sheet } from "../../formats/xlsx/write/sheet.ts";
 import { sheetNameFor } from "../../formats/xlsx/write/workbook.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { JobOutput } from "../../steps/step.ts";
+import type { JobEnding } from "../../steps/step.ts";
 import { readFiles } from "./fixtures_test.ts";
 import { FILE_SINK } from "./sink.ts";
 
@@ -32,16 +32,15 @@ async function write(
   await withFolder(async (folder) => {
     const path = `${folder}/${name}`;
     if (old !== "") await Deno.writeTextFile(path, old);
-    let output: JobOutput | undefined;
-    const job = { addOutput: (_: string, __: string, it: JobOutput) => void (output = it) };
+    const ending: JobEnding = {};
     const status = new StageNotices(systemClock, {});
-    const context = testContext({ folder, status, mode: { kind: "whole_job", job } });
+    const context = testContext({ folder, status, ending, mode: { kind: "whole_job", job: {} } });
     const note = ({ message }: Error) => void (written.error = message);
     await withSink(FILE_SINK, { path, ...options }, context, async (sink) => {
       await call(sink, []);
       for (const one of records) written.results.push(...await call(sink, [one]).catch(note) ?? []);
-      await output?.prepare().then(() => output?.commit(), note);
-      await output?.close();
+      await ending.output?.prepare().then(() => ending.output?.commit(), note);
+      await ending.output?.close();
     });
     written.warnings = [...status.warnings].join("\n");
     for await (const { name } of Deno.readDir(folder)) {

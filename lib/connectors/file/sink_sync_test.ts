@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { FILE_OUTPUT_NAMES } from "../../formats/formats.ts";
 import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
-import type { JobOutput } from "../../steps/step.ts";
+import type { JobEnding } from "../../steps/step.ts";
 import { FILE_SINK } from "./sink.ts";
 
 /** Records what each completed sync has made durable. */
@@ -80,15 +80,14 @@ for (const format of FILE_OUTPUT_NAMES) {
   Deno.test(`a replaced file is synced before its job ends: ${format}`, () =>
     withFolder(async (folder) => {
       using watch = new SyncWatch(folder);
-      let output: JobOutput | undefined;
-      const job = { addOutput: (_: string, __: string, it: JobOutput) => void (output = it) };
-      const context = testContext({ folder, mode: { kind: "whole_job", job } });
+      const ending: JobEnding = {};
+      const context = testContext({ folder, ending, mode: { kind: "whole_job", job: {} } });
       const options = { path: `${folder}/out`, format, replace: true };
       await withSink(FILE_SINK, options, context, async (sink) => {
         await call(sink, ROWS.map((row) => record(row)));
-        await output?.prepare();
-        await output?.commit();
-        await output?.close();
+        await ending.output?.prepare();
+        await ending.output?.commit();
+        await ending.output?.close();
         watch.assertDurable();
       });
     }));

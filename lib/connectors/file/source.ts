@@ -2,16 +2,20 @@ import { source } from "../../steps/define_step.ts";
 import { decodeFilePosition, withPending } from "./file_position.ts";
 import { checkFileDialect } from "../../formats/options/format_options.ts";
 import { checkTyping } from "../../formats/options/typing_options.ts";
-import { readArchives } from "./load/read_archives.ts";
+import { hasTyping } from "../../formats/typing/typing.ts";
+import type { FileOffer, Listing } from "../../formats/files/listing.ts";
+import { listArchives } from "./load/list_archives.ts";
+import { listFiles } from "./load/list_files.ts";
+import { listStandardInput } from "./load/read_standard_input.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";
-import { incrementOf, type SourceEdit } from "../../steps/step.ts";
+import type { SourceContext, SourceEdit } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_SOURCE_DETAILS } from "./source_details.ts";
 import { FileSource } from "./load/file_source.ts";
 import { findEarliestOffset } from "./follow/log_position.ts";
 import { LogSource } from "./follow/log_source.ts";
 import { CHOICE_OPTIONS } from "./repair.ts";
-import { checkChoice, pathsIn, SOURCE_OPTIONS } from "./source_options.ts";
+import { checkChoice, type LoadOptions, pathsIn, SOURCE_OPTIONS } from "./source_options.ts";
 import { pathOf } from "./file_pattern.ts";
 
 export const FILE_SOURCE = source({
@@ -33,10 +37,13 @@ export const FILE_SOURCE = source({
       findEarliestOffset(current) ?? decodeFilePosition(current)?.base ?? 0n,
     renumbers: ({ path }) => typeof path === "string" && isStandardInput(path),
   },
-  loads: ({ path, follow, format, unzip }) =>
-    follow || unzip || format === "container" || isStandardInput(String(path))
-      ? undefined
-      : "files",
+  loads(written) {
+    const { path, follow, format, unzip, items } = written;
+    if (format === "container") return undefined;
+    if (!isStandardInput(path)) return follow ? undefined : unzip ? "spooled" : "files";
+    // A pause in the input would look like the end of a document.
+    return unzip || items !== undefined || hasTyping(written) ? "spooled" : undefined;
+  },
   forgetsPartitions: true,
   checkLoop: checkFileLoop,
   // The errors of records that 0.2.0 has stored have no checksum.
@@ -45,27 +52,25 @@ export const FILE_SOURCE = source({
   whyJobOnly: ({ unzip }) =>
     unzip ? "unzip reads an archive once; run the pipeline with once, or unpack it" : undefined,
   create(options, context) {
-    const { follow, unzip, format } = options;
-    const increment = incrementOf(context);
-    if (increment?.kind === "files" && format !== "container") {
-      return {
-        async run(read) {
-          const { readNewFiles } = await import("./load/new_files.ts");
-          await readNewFiles({ ...options, format }, increment, context, read);
-        },
-        findGone: () => Promise.resolve(new Set()),
-      };
-    }
-    if (format === "container" || (follow && !isStandardInput(pathOf(options)))) {
-      return new LogSource(options, context);
-    }
-    if (!unzip) return new FileSource({ ...options, format }, context);
-    return {
-      run: (read) => readArchives({ ...options, format }, context, read),
-      findGone: () => Promise.resolve(new Set()),
-    };
+    const { follow, format } = options;
+    const isLog = format === "container" || (follow && !isStandardInput(pathOf(options)));
+    const loaded = options as LoadOptions;
+    const step = isLog ? new LogSource(options, context) : new FileSource(loaded, context);
+    return Object.assign(step, {
+      offer(signal: AbortSignal, cleanUp: AsyncDisposableStack): Promise<FileOffer> {
+        const list = (): Promise<Listing> => listInput(loaded, context, signal, cleanUp);
+        return Promise.resolve({ kind: "files", context, options: loaded, list });
+      },
+    });
   },
 });
+
+function listInput(options: LoadOptions, context: SourceContext, signal: AbortSignal, cleanUp: AsyncDisposableStack): Promise<Listing> {
+  const input = isStandardInput(pathOf(options)) ? context.mode.job?.standardInput : undefined;
+  if (input) signal.addEventListener("abort", () => input.close());
+  if (options.unzip) return listArchives(options, context, signal, cleanUp);
+  return input ? listStandardInput(input, options, context, cleanUp) : listFiles(options, context, signal);
+}
 
 function describeEdit(
   { changed, previous, config, hasDeadLetters, hasExactlyOnce }: SourceEdit,

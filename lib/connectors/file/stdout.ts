@@ -114,7 +114,7 @@ class Printer implements Step {
 
   /** A table without rows still has a header. */
   expect([table]: readonly TablePlan[]): Promise<void> {
-    const { options, context: { mode, pipelineId, stageId } } = this;
+    const { options, context: { ending } } = this;
     const csv = this.#csv;
     const columns = options.columns ??
       (table && shapeOfPlan(table))?.fields.map(({ name }) => name) ?? [];
@@ -124,7 +124,7 @@ class Printer implements Step {
       if (this.#header !== undefined) return;
       await this.#print(Buffer.from(csv.headerOf(columns)), new AbortController().signal);
     };
-    mode.job?.addOutput?.(pipelineId, stageId, { prepare: done, commit, close: done });
+    if (ending) ending.output = { prepare: done, commit, close: done };
     return done();
   }
 

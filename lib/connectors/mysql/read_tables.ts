@@ -1,5 +1,5 @@
 /** The SQL of MySQL and MariaDB for the reader of tables. */
-import { CatalogChanged, type Run } from "../../databases/changes/ports.ts";
+import { CatalogChanged } from "../../databases/changes/ports.ts";
 import {
   clausesOf,
   type Facts,
@@ -43,7 +43,7 @@ import {
 } from "./read/cursor_facts.ts";
 import { columnOf, listOf, MysqlRows } from "./read/row_reader.ts";
 import { findTables } from "./find_tables.ts";
-import { readTables } from "../../databases/tables/read_tables.ts";
+import type { Reading, TableDatabase } from "../../databases/tables/snapshot.ts";
 import { unavailable } from "./connection/errors.ts";
 import { waitForTransactions } from "./connection/open_transactions.ts";
 import { isTable } from "./columns/table.ts";
@@ -56,20 +56,19 @@ const { readMs } = MYSQL_LIMITS;
 const NOW = "utc_timestamp(6)";
 const LOCAL_TIMES = `${NOW}, ifnull(convert_tz(${NOW}, '${UTC}', @@global.time_zone), ${NOW})`;
 
-export async function read(options: Options, run: Run): Promise<void> {
+export function openDatabase(options: Options, run: Reading): TableDatabase {
   const problem = run.context.mode.job ? undefined : whyNoZeroDates(options);
   if (problem !== undefined) throw new PermanentError(problem);
-  using database = new Database(options, 1, run.context);
   const open = (rules: TableRules, cleanUp: AsyncDisposableStack): Promise<Snapshot> =>
-    openSnapshot(options, rules, database, run, cleanUp);
-  await readTables({ open, toError: unavailable }, options, run);
+    openSnapshot(options, rules, cleanUp.use(new Database(options, 1, run.context)), run, cleanUp);
+  return { open, toError: unavailable };
 }
 
 async function openSnapshot(
   options: Options,
   rules: TableRules,
   database: Database,
-  { signal, context, context: { status } }: Run,
+  { signal, context, context: { status } }: Reading,
   cleanUp: AsyncDisposableStack,
 ): Promise<Snapshot> {
   const { form, repeats, timeoutMs } = rules;

@@ -1,3 +1,4 @@
+import { tableSource } from "../../databases/tables/table_source.ts";
 import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { URL_DETAILS } from "./connection/url.ts";
@@ -38,7 +39,6 @@ ${URL_DETAILS}`,
   input: () => "rereadable",
   loads: loadsOf,
   inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
-  create: (options, context) => ({
-    run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
-  }),
+  create: (options, context) =>
+    tableSource(options, context, async (run) => (await import("./read_tables.ts")).openDatabase(options, run)),
 });

@@ -1,5 +1,5 @@
 /** The SQL of PostgreSQL for the reader of tables. */
-import { CatalogChanged, type Run, type Tuple } from "../../databases/changes/ports.ts";
+import { CatalogChanged, type Tuple } from "../../databases/changes/ports.ts";
 import {
   clausesOf,
   type Order,
@@ -37,11 +37,11 @@ import {
 } from "./replication/snapshot.ts";
 import { quotedNameOf, type Table } from "./replication/tables.ts";
 import { findTables, queryOf } from "./find_tables.ts";
-import { readTables } from "../../databases/tables/read_tables.ts";
+import type { Reading, TableDatabase } from "../../databases/tables/snapshot.ts";
 import { messageOf, sqlState, unavailable } from "./connection/errors.ts";
 import { type Query, quoteText } from "./connection/database.ts";
 import { waitForTransactions } from "./connection/open_transactions.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 import { loadPolledFormat, type RowColumns } from "./polled_format.ts";
 
@@ -61,7 +61,7 @@ type Reader = {
   readonly link: Link;
   readonly options: SourceOptions;
   readonly rules: TableRules;
-  readonly run: Run;
+  readonly run: Reading;
   readonly wait: Wait;
 };
 
@@ -80,16 +80,31 @@ const LOCAL_TIMES = "now() at time zone 'UTC', now() at time zone coalesce(nulli
 const VERSION = "select txid_current_snapshot()::text where not pg_is_in_recovery()";
 const { readMs, lockedTables, lockWaitMs } = POSTGRES_LIMITS;
 
-export function read(options: SourceOptions, run: Run): Promise<void> {
-  const open = (rules: TableRules, cleanUp: AsyncDisposableStack): Promise<Snapshot> =>
-    openSnapshot(options, rules, run, cleanUp).catch(explain);
-  return readTables({ open, toError: unavailable }, options, run);
+/** A conflict with recovery cancels a statement, or ends its session. */
+const CANCELED_BY_STANDBY = /^(40001|40P01|$)/;
+const STANDBY_REMEDY = "the server is a standby, which cancels a read that holds up its recovery; " +
+  "set hot_standby_feedback = on there, or raise max_standby_streaming_delay";
+
+export function openDatabase(options: SourceOptions, run: Reading): TableDatabase {
+  let isStandby = false;
+  return {
+    async open(rules, cleanUp) {
+      const snapshot = await openSnapshot(options, rules, run, cleanUp).catch(explain);
+      isStandby = !rules.repeats && await snapshot.readVersion?.() === undefined;
+      return snapshot;
+    },
+    toError(error) {
+      const failure = unavailable(error);
+      const isConflict = isStandby && !(failure instanceof PermanentError) && CANCELED_BY_STANDBY.test(sqlState(error) ?? "");
+      return isConflict ? new StepUnavailableError({ ...failure.data, text: `${failure.message}; ${STANDBY_REMEDY}` }) : failure;
+    },
+  };
 }
 
 async function openSnapshot(
   options: SourceOptions,
   rules: TableRules,
-  run: Run,
+  run: Reading,
   cleanUp: AsyncDisposableStack,
 ): Promise<Snapshot> {
   const { context, signal } = run;

@@ -1,3 +1,4 @@
+import { tableSource } from "../../databases/tables/table_source.ts";
 import { source } from "../../steps/define_step.ts";
 import {
   checkInput,
@@ -63,7 +64,6 @@ ${URL_DETAILS}`,
   input: () => "rereadable",
   loads: loadsOf,
   inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
-  create: (options, context) => ({
-    run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
-  }),
+  create: (options, context) =>
+    tableSource(options, context, async (run) => (await import("./read_tables.ts")).openDatabase(options, run)),
 });

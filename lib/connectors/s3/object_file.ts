@@ -19,9 +19,10 @@ export class ObjectFile implements ReadableFile {
   constructor(
     readonly object: Listed,
     private readonly bucket: Bucket,
-    private readonly signal: AbortSignal,
+    readonly signal: AbortSignal,
   ) {
-    this.#head = bucket.read(object, 0, Math.min(object.size, FIRST_BYTES), signal);
+    const count = Math.min(object.size, FIRST_BYTES);
+    this.#head = count > 0 ? bucket.read(object, 0, count, signal) : Promise.resolve(Buffer.alloc(0));
     this.#head.catch(() => {});
   }
 

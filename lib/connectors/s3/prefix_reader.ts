@@ -4,11 +4,11 @@ import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
 import { ContentError, DoubtError, FileError } from "../../formats/file_text.ts";
-import { fileOf, type FileOrigin } from "../../formats/input.ts";
+import { type FileOrigin } from "../../formats/input.ts";
 import { openReader, type ReadOptions } from "../../formats/record_reader.ts";
 import { noticesFor } from "../../formats/read_options.ts";
 import { PathColumns } from "../../formats/path_columns.ts";
-import { orderKeyOf, sortByName } from "../../formats/name_order.ts";
+import { sortByName } from "../../formats/name_order.ts";
 import { ColumnGuard } from "../../formats/typing/column_guard.ts";
 import { type InputFile, InputTables } from "../../formats/typing/input_tables.ts";
 import { hasTyping } from "../../formats/typing/typing.ts";
@@ -16,7 +16,6 @@ import { reportReadAgain } from "../../steps/read_again.ts";
 import {
   DecisionError,
   type PartitionRead,
-  PermanentError,
   type SourceContext,
 } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
@@ -77,8 +76,7 @@ export class PrefixReader {
   #bytes = { read: 0, total: 0 };
   readonly #fits: (key: string) => boolean;
   readonly #pathColumns: PathColumns;
-  /** A whole job reads each key once, and has none. */
-  #readKeys: ReadKeys | undefined;
+  #readKeys!: ReadKeys;
   readonly #tables: TableGuard;
   readonly #columns: ColumnGuard;
   /** Set if an option names or types the columns. */
@@ -102,7 +100,7 @@ export class PrefixReader {
       options: { intervalMs, prefix, bucket },
       run: { context: { timers, status }, signal },
     } = this;
-    if (this.run.context.mode.kind !== "whole_job") this.#readKeys = new ReadKeys(from?.keys);
+    this.#readKeys = new ReadKeys(from?.keys);
     await this.#tables.searchAbove(this.bucket, prefix, signal);
     await this.#findTypes();
     let finished = from === undefined ? NOTHING_FINISHED : await this.#resume(from);
@@ -126,7 +124,7 @@ export class PrefixReader {
       const isDue = survey.dueCount > 0 || pass.late.size > 0;
       const objects = pass.late.size > 0 ? undefined : survey.due;
       const waitingMs = isDue ? await this.#pass(pass, objects, undefined) : Infinity;
-      const addsKeys = lacksKeys && this.#readKeys?.copySums() !== undefined;
+      const addsKeys = lacksKeys && this.#readKeys.copySums() !== undefined;
       if (!isDue && (addsKeys || !isSame(finished, finishedBy(pass)))) this.#mark(pass);
       if (addsKeys) lacksKeys = false;
       finished = finishedBy(pass);
@@ -143,23 +141,16 @@ export class PrefixReader {
     if (this.#inputs === undefined || options.follow) return;
     const files: InputFile[] = [];
     for await (const { objects } of bucket.list(options.prefix, undefined, signal)) {
-      for (const object of objects.filter((it) => this.#isWanted(it) || this.#isEmptyData(it))) {
+      for (const object of objects.filter((it) => this.#isWanted(it))) {
         files.push(this.#toInputFile(object));
       }
-    }
-    // Otherwise a wrong key would replace the target with no rows.
-    if (files.length === 0 && this.run.context.mode.kind === "whole_job") {
-      throw new PermanentError(
-        `s3://${options.bucket}/${options.prefix} has no objects that match`,
-      );
     }
     await this.#inputs.survey(sortByName(files, ({ name }) => name), signal);
   }
 
   #toInputFile(object: Listed): InputFile {
-    const file = object.size === 0 ? fileOf(Buffer.alloc(0)) : undefined;
     const use: InputFile["use"] = (read) =>
-      read(file ?? new ObjectFile(object, this.bucket, this.run.signal)).catch((error: unknown) => {
+      read(new ObjectFile(object, this.bucket, this.run.signal)).catch((error: unknown) => {
         // The second pass reports it.
         if (!(error instanceof ObjectError)) throw error;
       });
@@ -204,7 +195,7 @@ export class PrefixReader {
         }
         survey.add(object, wasWanted);
         const isFinished = () => wasRead?.(object) ?? survey?.countsAsFinished(object) === true;
-        this.#readKeys?.onListed(object.key, isFinished);
+        this.#readKeys.onListed(object.key, isFinished);
         wanted.push(object);
         if (first === undefined && isFinished()) first = object;
         this.#pathColumns.note(object.key);
@@ -212,7 +203,7 @@ export class PrefixReader {
       this.#tables.note(page.objects, wanted);
       [pageCount, count] = [pageCount + 1, count + wanted.length];
     }
-    this.#readKeys?.endListing();
+    this.#readKeys.endListing();
     this.#tables.check();
     if (first !== undefined && this.#columns.wants(first.key) && (wasRead || survey?.dueCount)) {
       await this.#columns.startWith(this.#toInputFile(first));
@@ -223,12 +214,6 @@ export class PrefixReader {
 
   #isWanted(object: Listed): boolean {
     return hasContent(object) && this.#fits(object.key);
-  }
-
-  /** A whole job reports such an object. Markers such as `_SUCCESS` are empty too. */
-  #isEmptyData({ key, size }: Listed): boolean {
-    const isOfJob = this.run.context.mode.kind === "whole_job";
-    return isOfJob && size === 0 && this.#fits(key) && /\.(csv|tsv|jsonl?|ndjson)$/i.test(key);
   }
 
   /** Returns the time of the oldest object that has to wait for room among the known ones. */
@@ -243,7 +228,8 @@ export class PrefixReader {
     }
     const queue: ObjectFile[] = [];
     let [room, waitingMs] = [S3_LIMITS.knownObjects - pass.known.size, Infinity];
-    for await (const { objects } of this.#listAfter(from?.object.key, listed)) {
+    const pages = listed ? [{ objects: listed }] : bucket.list(this.options.prefix, from?.object.key, signal);
+    for await (const { objects } of pages) {
       this.#noteWaiting(pass, objects);
       for (const object of objects) {
         const need = this.#isWanted(object) ? needOf(pass, object) : "nothing";
@@ -256,25 +242,6 @@ export class PrefixReader {
     await this.#push([]);
     this.#mark(pass);
     return waitingMs;
-  }
-
-  /** A stored position relies on the byte order of the listing. A whole job stores none, so it sorts digits as numbers. */
-  async *#listAfter(
-    key: string | undefined,
-    listed: readonly Listed[] | undefined,
-  ): AsyncGenerator<{ readonly objects: readonly Listed[] }> {
-    const { bucket, options: { prefix }, run: { signal, context } } = this;
-    const isSorted = context.mode.kind === "whole_job";
-    const pages = listed
-      ? [{ objects: listed }]
-      : bucket.list(prefix, isSorted ? undefined : key, signal);
-    if (!isSorted) return yield* pages;
-    const after = key === undefined ? "" : orderKeyOf(key);
-    const rest: Listed[] = [];
-    for await (const { objects } of pages) {
-      for (const it of objects) if (this.#isWanted(it) && orderKeyOf(it.key) > after) rest.push(it);
-    }
-    yield { objects: sortByName(rest, (it) => it.key) };
   }
 
   /** Objects are read in the order of their keys, so a later one can have waited longer. */
@@ -294,8 +261,8 @@ export class PrefixReader {
     const metadata = [["bucket", bucket], ["key", object.key], ["file", name]] as const;
     const base = this.#number - BigInt(from?.offset ?? 0);
     let isStarted = from !== undefined;
-    const isRepeat = !isStarted && this.#readKeys?.onRead(object.key) === true;
-    const keys = this.#readKeys?.copySums();
+    const isRepeat = !isStarted && this.#readKeys.onRead(object.key);
+    const keys = this.#readKeys.copySums();
     let failure: string | undefined;
     try {
       const typing = this.#inputs?.typingOf(this.#toInputFile(object).name);
@@ -398,7 +365,7 @@ export class PrefixReader {
   }
 
   #mark(pass: Pass): void {
-    const position = { scope: this.options.scope, pass, keys: this.#readKeys?.copySums() };
+    const position = { scope: this.options.scope, pass, keys: this.#readKeys.copySums() };
     this.run.progress?.mark(encodePosition(position, pass.known.size));
   }
 

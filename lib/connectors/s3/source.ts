@@ -16,7 +16,7 @@ import { duration } from "../../steps/options/schema.ts";
 import { BUCKET_OPTIONS, checkAccess, checkPrefix, inspectAccess, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
-import { endsWithInput, incrementOf, PermanentError } from "../../steps/step.ts";
+import { PermanentError } from "../../steps/step.ts";
 import { checkBucketLoop } from "./loop.ts";
 import { S3_LIMITS } from "./limits.ts";
 import { baseNumber } from "../../steps/numbering.ts";
@@ -79,7 +79,7 @@ memory, and blocks if the prefix has more than ${groupDigits(S3_LIMITS.directory
 | wrong credentials, region or bucket; throttling                 | the stage is blocked, and names the cause                                                    |
 | [a header, footer or column in doubt](../formats.md#the-header) | the stage is blocked, and names the option                                                   |
 | a line, row or row group cannot be read                         | a dead letter; the rest of the object is read                                                |
-| an object is truncated, archived or in another format           | a dead letter with its key; store it again to have it read                                   |
+| an object is truncated, archived or in another format           | a dead letter with its key; store it again. In a job, a [bad file](../once.md#bad-files)     |
 | an object is removed or replaced before its end is read         | a [notice](../troubleshooting.md#input-that-has-vanished); a new version is read from byte 0 |
 
 ### Many objects
@@ -112,12 +112,8 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   checkLoop: checkBucketLoop,
   inspect: (options, context) => inspectAccess(options, context),
   create: (options, context) => ({
+    offer: async (signal, cleanUp) => (await import("./list_objects.ts")).offerObjects(options, context, signal, cleanUp),
     async run(read) {
-      const increment = incrementOf(context);
-      if (increment?.kind === "files") {
-        const { readNewObjects } = await import("./new_objects.ts");
-        return await readNewObjects(options, increment, context, read);
-      }
       const { from, signal, progress } = read;
       const { bucket: name, prefix, follow, interval } = options;
       const scope = hash("sha256", `${name}/${prefix}`, "hex").slice(0, 16);
@@ -129,7 +125,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
         );
       }
       const firstNumber = baseNumber("bytes", context.clock.wall(), from, progress);
-      const intervalMs = follow && !endsWithInput(context.mode) ? interval : undefined;
+      const intervalMs = follow ? interval : undefined;
       const bucket = new (await import("./bucket.ts")).Bucket(options, context);
       const ended = new AbortController();
       context.status.setFinished(0, false);

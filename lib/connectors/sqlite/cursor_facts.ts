@@ -1,7 +1,7 @@
 /** What the catalog says about a cursor. The values of a cursor are SQL literals, which keep their types. */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
-import type { Run } from "../../databases/changes/ports.ts";
+import type { Reading } from "../../databases/tables/snapshot.ts";
 import type { Cursor } from "../../databases/tables/cursor.ts";
 import { waitUntilEnded } from "../../databases/tables/open_transactions.ts";
 import type { Facts } from "../../databases/tables/snapshot.ts";
@@ -38,7 +38,7 @@ export function isPlainRowId(
 /** SQLite has one writer at a time, so only a row with the same first column can still arrive before the newest. */
 export function waitForWriter(
   file: ReadOnlyFile,
-  { context, signal }: Run,
+  { context, signal }: Reading,
   limitMs: number,
 ): Promise<string | undefined> {
   const writer = { id: "", name: "the transaction that writes to the file" };

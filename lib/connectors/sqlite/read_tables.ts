@@ -1,6 +1,6 @@
 /** The SQL of SQLite for the reader of tables. The rows wait in a spool, so that no lock waits for the sink. */
 import type { DatabaseSync } from "node:sqlite";
-import type { Run, Tuple } from "../../databases/changes/ports.ts";
+import type { Tuple } from "../../databases/changes/ports.ts";
 import {
   clausesOf,
   MANY_ROWS,
@@ -23,19 +23,19 @@ import { profilesOf, RowSpool } from "./row_spool.ts";
 import { openSourceFile } from "./source_file.ts";
 import { findTables, type SourceTable } from "./source_tables.ts";
 import { formatTable } from "./table_format.ts";
-import { readTables } from "../../databases/tables/read_tables.ts";
+import type { Reading, TableDatabase } from "../../databases/tables/snapshot.ts";
 import { NEEDS_JOB, unavailable } from "./errors.ts";
 import { PermanentError } from "../../steps/step.ts";
 
-type Reader = { readonly database: DatabaseSync; readonly spool: RowSpool; readonly run: Run };
+type Reader = { readonly database: DatabaseSync; readonly spool: RowSpool; readonly run: Reading };
 
 type Options = TableOptions & { readonly path: string };
 
-export function read(options: Options, run: Run): Promise<void> {
+export function openDatabase(options: Options, run: Reading): TableDatabase {
   if (run.context.mode.job === undefined) throw new PermanentError(NEEDS_JOB);
   const open = (_: TableRules, cleanUp: AsyncDisposableStack): Promise<Snapshot> =>
     openSnapshot(options, run, cleanUp);
-  return readTables({ open, toError }, options, run);
+  return { open, toError };
 }
 
 function toError(error: unknown): PermanentError {
@@ -44,7 +44,7 @@ function toError(error: unknown): PermanentError {
 
 async function openSnapshot(
   options: Options,
-  run: Run,
+  run: Reading,
   cleanUp: AsyncDisposableStack,
 ): Promise<Snapshot> {
   const reading = cleanUp.use(new DisposableStack());

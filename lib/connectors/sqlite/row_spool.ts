@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import type { DatabaseSync } from "node:sqlite";
-import type { Run } from "../../databases/changes/ports.ts";
+import type { Reading } from "../../databases/tables/snapshot.ts";
 import { Spool } from "../../formats/objects/spool.ts";
 import { Slices } from "../../steps/in_slices.ts";
 import { ColumnProfile } from "./column_profile.ts";
@@ -25,7 +25,7 @@ export class RowSpool implements AsyncDisposable {
   readonly #spool: Spool<object>;
   readonly #slices: Slices;
 
-  constructor(private readonly database: DatabaseSync, private readonly run: Run) {
+  constructor(private readonly database: DatabaseSync, private readonly run: Reading) {
     this.#spool = new Spool(run.context.spoolDir);
     this.#slices = new Slices(run.context);
   }

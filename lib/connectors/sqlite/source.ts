@@ -8,6 +8,7 @@ import {
   QUERY_OPTION,
   TABLES_OPTIONS,
 } from "../../databases/tables/options.ts";
+import { tableSource } from "../../databases/tables/table_source.ts";
 import { source } from "../../steps/define_step.ts";
 import { NEEDS_JOB } from "./errors.ts";
 
@@ -57,7 +58,6 @@ In a column that the sink has created, long numbers are decimals again, and obje
   whyJobOnly: () => NEEDS_JOB,
   input: () => "rereadable",
   loads: loadsOf,
-  create: (options, context) => ({
-    run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
-  }),
+  create: (options, context) =>
+    tableSource(options, context, async (run) => (await import("./read_tables.ts")).openDatabase(options, run)),
 });

@@ -202,7 +202,7 @@ export interface Connection<C extends Column> {
 export interface Replacement<C extends Column> extends Pick<Connection<C>, "transaction"> {
   /** Throws the refusals of `clear` that a read can find. Writes nothing, and locks out no writer. */
   inspect(names: readonly string[]): Promise<void>;
-  /** See `JobSink.hold`. A sync calls it before `clear`. */
+  /** See `TargetMethods.hold`. A sync calls it before `clear`. */
   hold(names: readonly string[], isDryRun: boolean): Promise<readonly TableLink[]>;
   /** Call before the first write to these tables, which need not exist. Returns those that have triggers. */
   clear(names: readonly string[], patches: Patches): Promise<readonly string[]>;

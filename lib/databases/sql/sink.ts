@@ -9,7 +9,6 @@ import {
   type ListedTarget,
   type LoadPlan,
   type LoadTable,
-  loadWritesOf,
   PermanentError,
   type SinkContext,
   type Step,
@@ -115,7 +114,7 @@ export class SqlSink<C extends Column> implements Step {
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#target.job?.expect(tables, signal);
-    if (loadWritesOf(this.context)?.kind !== "tables" || this.options.replace) return;
+    if (!this.context.journal?.facts.readsTables || this.options.replace) return;
     for (const table of tables) await this.#target.job?.addColumns(table, signal);
   }
 
@@ -202,7 +201,7 @@ export class SqlSink<C extends Column> implements Step {
     // Its progress counts as committed after each write.
     const transactions = options.exactlyOnce ? [] : found.transactions;
     // The error of its target then fails the table, and makes no dead letters.
-    const isOneTable = loadWritesOf(context)?.kind === "tables" &&
+    const isOneTable = context.journal?.facts.readsTables === true &&
       options.table.expressions.every(isPartOfSourceName);
     let last: readonly Row[] = [];
     using search = new RefusalSearch({

@@ -1,8 +1,6 @@
 /** What the writes and the trials of a SQL sink share: its connection, and what it knows of its tables. */
 import { adviceOf } from "../../steps/advice.ts";
 import {
-  type LoadWrites,
-  loadWritesOf,
   PermanentError,
   type SinkContext,
   StepUnavailableError,
@@ -56,13 +54,13 @@ export class SqlTarget<C extends Column> {
 
   /** Set if `exactlyOnce` applies. */
   get progress(): Progress<C> | undefined {
-    return loadWritesOf(this.context)?.keepsNumbers === false ? undefined : this.#progress;
+    return this.context.journal?.storesRecords === false ? undefined : this.#progress;
   }
 
   /** Set if each transaction also writes to the list of loads. */
-  get loads(): LoadWrites | undefined {
-    const writes = loadWritesOf(this.context);
-    return writes?.isInTarget && !this.options.replace ? writes : undefined;
+  get loads(): SinkContext["journal"] {
+    const { journal } = this.context;
+    return journal?.isInTarget && !this.options.replace ? journal : undefined;
   }
 
   /** Runs a transaction that writes `count` rows, and reports a commit with an unknown outcome. */

@@ -1,5 +1,6 @@
 import { systemClock } from "../../base/system.ts";
 import { openSource } from "../../engine/catalog/mod.ts";
+import { readOffer } from "../../loads/fixtures_test.ts";
 import { SourceRun, testContext } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import type { DeclaredTables, InputTable, SourceKind, SourceRecord } from "../../steps/step.ts";
@@ -27,23 +28,23 @@ export async function readInJob(
 ): Promise<WholeResult> {
   const declared: InputTable[] = [];
   const status = new StageNotices(systemClock);
-  const declare = (_pipeline: string, _stage: string, { tables }: DeclaredTables) => {
+  const plan = ({ tables }: DeclaredTables) => {
     declared.push(...tables);
-    return Promise.resolve([]);
+    return [];
   };
-  const context = testContext({
-    ...rest,
-    status,
-    mode: { kind: "whole_job", job: { declare } },
-  });
+  const source = openSource(kind, options, testContext({ ...rest, status, mode: { kind: "whole_job", job: {} } }));
   let waited: Promise<unknown> | undefined;
   const onPush = async (): Promise<void> => void await (waited ??= meanwhile?.());
-  const run = new SourceRun(openSource(kind, options, context), { onPush });
-  await run.finished;
-  if (run.error !== undefined) throw run.error;
+  const runStream = async () => {
+    const run = new SourceRun(source, { onPush });
+    await run.finished;
+    if (run.error !== undefined) throw run.error;
+    return run.records;
+  };
+  const records = kind.changes ? await runStream() : await readOffer(source, { plan, onBatch: onPush });
   const names = declared.map(({ metadata }) =>
     `${metadata.get("schema")}.${metadata.get("table")}`
   );
-  const { payloads, records } = run;
+  const payloads = records.map(({ payload }) => new TextDecoder().decode(payload));
   return { payloads, records, declared, names, warnings: status.warnings };
 }

@@ -22,10 +22,9 @@ import {
   type TableRules,
 } from "./snapshot.ts";
 import { toEntry, toSeen } from "./stored_entry.ts";
-import { findChange, inspectRows, refuseRepeated, type TableFacts } from "./table_change.ts";
+import { describeTable, findChange, inspectRows, refuseRepeated, type TableFacts } from "./table_change.ts";
 import { metadataOf } from "./table_rows.ts";
 import { chooseMethod, tickOf } from "./table_rules.ts";
-import { describeTable } from "./table_tasks.ts";
 
 /** What stays the same while the connection, the definition of the table and the keys of the sinks do. */
 type Opened = Pick<TableFacts, "table" | "method" | "queries" | "rules"> & {

@@ -1,7 +1,8 @@
 /** What a database gives the reader of tables. */
 import type { Advice } from "../../steps/advice.ts";
 import type { RowReader } from "../../steps/capabilities/mirror_ports.ts";
-import type { LoadRules } from "../../steps/step.ts";
+import type { LoadRules } from "../../steps/loads.ts";
+import type { SourceContext } from "../../steps/step.ts";
 import type { TableCursor } from "./options.ts";
 import type { ScannedRows, Tuple } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
@@ -32,6 +33,8 @@ export type TableRules = LoadRules & {
   /** Whether `copy` has made the pipeline. */
   readonly isCopy: boolean;
 };
+
+export type Reading = { readonly context: SourceContext<"changes">; readonly signal: AbortSignal };
 
 export interface TableDatabase {
   /** Connects, takes a snapshot and reads the catalog. A whole read also locks its tables. */

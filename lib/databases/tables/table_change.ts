@@ -3,7 +3,8 @@ import type { ProblemCode } from "../../base/mod.ts";
 import { DecisionError, PermanentError, type Reporter } from "../../steps/step.ts";
 import { unstatedSettings } from "../../steps/options/server_settings.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
-import { compareOrigins, type Cursor, readAgainRemedy } from "./cursor.ts";
+import type { TableLoad } from "../../steps/loads.ts";
+import { compareOrigins, type Cursor, type Origin, readAgainRemedy } from "./cursor.ts";
 import {
   checkCatalog,
   checkTimes,
@@ -243,6 +244,17 @@ async function countLateRows({ earlier, queries }: TableFacts): Promise<number> 
   const { ties, position } = earlier ?? {};
   if (ties === undefined || `${ties.position}` !== `${position}`) return 0;
   return await queries.countTies(ties.position) - ties.count;
+}
+
+/** Returns what an entry says about the definition of its table. */
+export function describeTable(
+  { table, method, facts: { name, oid, files } }: TableFacts,
+): Pick<TableLoad, "columns" | "cursor"> & { readonly origin: Origin } {
+  return {
+    columns: table.columns.map(({ name, type }) => [name, type]),
+    cursor: method.cursor.map(({ name }) => name),
+    origin: { name, oid, files, ...table.unstatedSetting && { hasServerSettings: true } },
+  };
 }
 
 export function refuseRepeated(known: TableFacts, cursor: Cursor | undefined): void {

@@ -1,12 +1,26 @@
 /** Compares a table of a snapshot with its target, and says what a sync must write. */
-import type { CopiedTable, Key } from "../../steps/capabilities/mirror_ports.ts";
-import type { TablePatch } from "../../steps/plan/plan.ts";
-import { type ComparableTarget, type InputTable, PermanentError } from "../../steps/step.ts";
+import type { Shape } from "../../model/record/mod.ts";
+import type { CopiedTable, Key, RowReader, TargetLayout } from "../../steps/capabilities/mirror_ports.ts";
+import type { TableDefinition, TablePatch } from "../../steps/plan/plan.ts";
+import { PermanentError } from "../../steps/step.ts";
 import { ComparedTable, pairUp } from "../mirror/compared_table.ts";
 import { type DifferingRows, inPages, RowComparison } from "../mirror/differing_rows.ts";
 import { toRecordKey } from "../mirror/keys.ts";
 import { isEqualAsWhole } from "../mirror/whole_table.ts";
 import type { SnapshotRows } from "./snapshot.ts";
+
+/** The table of a sink that gets each row of the source. */
+export type ComparableTarget = TableDefinition & {
+  describe(shape: Shape): Promise<TargetLayout>;
+  read<T>(task: (reader: RowReader) => Promise<T>): Promise<T>;
+};
+
+/** What the columns that steps change have shown. The keys are in the notation of the source, and of the target. */
+export type SteppedRows = {
+  readonly unequal: readonly { readonly key: Key; readonly copied: Key }[];
+  /** The number of rows that are in both tables. */
+  readonly foundCount: number;
+};
 
 export type RowCounts = {
   readonly added: number;
@@ -33,22 +47,24 @@ const KEYS_PER_STATEMENT = 1_000;
 const NESTED: readonly string[] = ["json", "list", "object"];
 
 export class TableComparison {
+  /** Only the columns of `shape` are compared. */
   constructor(
     private readonly source: SnapshotRows,
-    private readonly input: InputTable,
+    private readonly shape: Shape,
     private readonly target: ComparableTarget,
   ) {}
 
   /** Throws PermanentError if the tables cannot be compared. */
-  async findDifference(maxKeys: number): Promise<Difference> {
+  async findDifference(maxKeys: number, compareStepped?: () => Promise<SteppedRows | undefined>): Promise<Difference> {
     const { source: { reader }, target } = this;
     const compared = target.isCurrent ? await this.#pairUp() : undefined;
     if (compared === undefined) return UNKNOWN;
     if (compared.own.key.length === 0) {
-      return await isEqualAsWhole(reader, compared) ? { kind: "equal" } : UNKNOWN;
+      return !compareStepped && await isEqualAsWhole(reader, compared) ? { kind: "equal" } : UNKNOWN;
     }
-    const found = await new RowComparison(reader, compared).findDiffering(maxKeys);
-    if (found === undefined) return UNKNOWN;
+    let found = await new RowComparison(reader, compared).findDiffering(maxKeys);
+    if (found && compareStepped) found = addStepped(found, await compareStepped());
+    if (found === undefined || found.read.length > maxKeys) return UNKNOWN;
     if (found.read.length + found.removed.length === 0) return { kind: "equal" };
     return await this.#toDifference(compared, found);
   }
@@ -90,7 +106,7 @@ export class TableComparison {
 
   /** Empty if the table is compared as a whole: the target has no index, or a reader cannot look up such values. */
   get #key(): readonly string[] {
-    const { key, fields } = this.input.shape;
+    const { key, fields } = this.shape;
     const isNested = fields.some(({ name, type }) =>
       key.includes(name) && NESTED.includes(type.kind)
     );
@@ -99,9 +115,9 @@ export class TableComparison {
 
   /** Undefined if the target is no server. Reading its rows would take longer than replacing them. */
   async #pairUp(): Promise<ComparedTable | undefined> {
-    const { source: { reader, sqlName }, input: { shape }, target } = this;
+    const { source: { reader, sqlName }, shape, target } = this;
     if (!await target.read((it) => Promise.resolve(it.whereKeys !== undefined))) return undefined;
-    const { table, exists, fields } = await target.describe();
+    const { table, exists, fields } = await target.describe(shape);
     const columns = [...fields].flatMap(([name, { column }]) =>
       column ? [[name, column] as const] : []
     );
@@ -148,4 +164,18 @@ export class TableComparison {
       conditions,
     };
   }
+}
+
+/** Returns undefined unless both comparisons have found the same rows in the target. */
+function addStepped(found: DifferingRows, stepped: SteppedRows | undefined): DifferingRows | undefined {
+  const { read, removed, changedCount, keptCount } = found;
+  if (stepped?.foundCount !== keptCount + changedCount) return undefined;
+  const known = new Set(removed);
+  const others = stepped.unequal.filter(({ copied }) => !known.has(copied));
+  return {
+    read: [...read, ...others.map(({ key }) => key)],
+    removed: [...removed, ...others.map(({ copied }) => copied)],
+    changedCount: changedCount + others.length,
+    keptCount: keptCount - others.length,
+  };
 }

@@ -1,10 +1,8 @@
-/** Pushes the rows of a table as parts of its load. */
+/** Reads the rows of a table as records. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
-import { hash } from "node:crypto";
 import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
-import type { TableLoad } from "../../steps/loads.ts";
-import type { AddPart, InputTable, LoadPart, Push } from "../../steps/step.ts";
+import type { InputTable } from "../../steps/step.ts";
 import { type LineOrigin, linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
 import type { ScannedRows, Tuple } from "../changes/ports.ts";
 import { metadataOfTable } from "../changes/selection.ts";
@@ -12,15 +10,6 @@ import type { Cursor } from "./cursor.ts";
 import type { OrderedRows, PreparedTable, Scan, SnapshotTable } from "./snapshot.ts";
 
 type CursorAt = (index: number) => Cursor;
-
-export type Output = {
-  readonly id: string;
-  readonly push: Push;
-  readonly addPart: AddPart<TableLoad>;
-};
-
-/** `isUnique`: no two rows have the same cursor. */
-export type Positions = { readonly isUnique: boolean };
 
 export class TableRows {
   readonly input: InputTable;
@@ -35,33 +24,10 @@ export class TableRows {
     };
   }
 
-  /** With `positions`, the entry follows the rows, so that the next run continues after a failure. */
-  async push(scan: Scan, positions: Positions | undefined, output: Output): Promise<void> {
-    let before: { next?: Cursor } = {};
-    for await (const { records, cursorAt } of this.read(scan)) {
-      // A part can be kept until the end of the job, so only one that needs its records may hold them.
-      if (positions === undefined) {
-        await pushPart(records, output);
-        continue;
-      }
-      const own: typeof before = {};
-      if (!positions.isUnique) before.next = cursorAt(0);
-      before = own;
-      await pushPart(records, output, (load, count) => {
-        const position = cursorAt(count - 1);
-        const next = count < records.length ? cursorAt(count) : own.next;
-        // A position among equal cursors would skip the rest of them.
-        return positions.isUnique || (next !== undefined && `${next}` !== `${position}`)
-          ? { ...load, position }
-          : load;
-      });
-    }
-  }
-
-  /** With `lastNumber`, the records get the numbers after it and no cursors, and need no list of loads. */
+  /** `cursorAt` works only with `hasCursors`. The numbers of the records start again in each batch. */
   async *read(
     scan: Scan,
-    lastNumber?: () => bigint,
+    hasCursors = false,
   ): AsyncGenerator<{ readonly records: SourceRecords; readonly cursorAt: CursorAt }> {
     const places = scan.order.map((column) => this.table.columns.indexOf(column));
     const origin = {
@@ -70,12 +36,13 @@ export class TableRows {
       recent: this.#recent,
       hasKeys: false,
       positionAfter: (row: Tuple) =>
-        lastNumber ? NO_BYTES : new TextEncoder().encode(JSON.stringify(places.map((i) => row[i]))),
+        hasCursors ? new TextEncoder().encode(JSON.stringify(places.map((i) => row[i]))) : NO_BYTES,
+      base: 0n,
     };
     const open = this.#open = this.prepared.read(scan)[Symbol.asyncIterator]();
     for (let next; !(next = await open.next()).done;) {
       const { rows, cursorAt: ownCursorAt } = next.value;
-      for (const records of toRecords(rows, { ...origin, base: lastNumber?.() ?? 0n })) {
+      for (const records of toRecords(rows, origin)) {
         const cursorAt: CursorAt = (index) => {
           const record = records.at(index);
           return ownCursorAt?.(Number(record?.sequence) - 1) ??
@@ -90,23 +57,6 @@ export class TableRows {
   async skipRest(): Promise<void> {
     while ((await this.#open?.next().catch(() => undefined))?.done === false);
   }
-}
-
-export async function pushPart(
-  records: SourceRecords,
-  { id, push, addPart }: Output,
-  onSettled: LoadPart<TableLoad>["onSettled"] = (load) => load,
-): Promise<void> {
-  const count = records.length;
-  await push(addPart({ id, count, onSettled, stampOf: (_, payload) => stampOf(payload) }, records));
-}
-
-/** Identifies a version of a row. It survives a tool that formats the file of dead letters. */
-export function stampOf(payload: Uint8Array): string {
-  return hash("sha256", new TextDecoder().decode(payload).replaceAll(/\s/g, ""), "hex").slice(
-    0,
-    16,
-  );
 }
 
 /** Rows with a long value become lists, which are checked for the limit of a record. */

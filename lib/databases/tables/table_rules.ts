@@ -53,7 +53,7 @@ export function checkSync({ syncs, canReplace, cursors }: TableRules, { kind }: 
   if (syncs && !canReplace) {
     throw new PermanentError(
       "sync needs a table or file of its own for each table, in sinks without replace or deletes; " +
-        "it works neither with dedupe, nor beside another source",
+        "write ${record.metadata.table} in the manifest, not in a variable; it works neither with dedupe, nor beside another source",
     );
   }
   if (syncs && cursors.length > 0 && kind !== "continuing_job") {

@@ -1,6 +1,6 @@
 /** The stages of a pipeline that hide data, and their places among the others. */
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { type ConfiguredStep, type HiddenNames, writtenOptions } from "../../steps/mod.ts";
+import { type ConfiguredStep, type HiddenNames, type SourceKind, writtenOptions } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 
 export type HidingStage = {
@@ -38,10 +38,16 @@ export function showsDeadLetters(spec: PipelineSpec): boolean {
 
 /** Whether the source reads a database, and so knows all columns of its rows. */
 export function readsTables({ builtin, config }: ConfiguredStep): boolean {
+  const offer = offerOf({ builtin, config });
+  return findStep("source", builtin)?.changes === true || offer === "table" || offer === "tables";
+}
+
+export type OfferKind = ReturnType<NonNullable<SourceKind["loads"]>>;
+
+/** Returns what a source offers to a job; undefined if it is a stream. */
+export function offerOf({ builtin, config }: Pick<Stage, "builtin" | "config">): OfferKind {
   const kind = findStep("source", builtin);
-  if (kind === undefined) return false;
-  const reads = kind.loads?.(writtenOptions(kind, config));
-  return kind.changes === true || reads === "table" || reads === "tables";
+  return kind?.loads?.(writtenOptions(kind, config));
 }
 
 export function nextOf({ stages, edges }: PipelineSpec, { id, routingRules }: Stage): Stage[] {

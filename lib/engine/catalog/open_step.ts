@@ -11,13 +11,12 @@ import {
   STEP_LIMITS,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { SourceBatch } from "../../model/record/mod.ts";
+import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
 import {
   DecisionError,
   findFailureKind,
   type FullContext,
   type HostContext,
-  type JobSink,
   keepState,
   literalPasswords,
   type LoadPlan,
@@ -42,16 +41,18 @@ import {
   type StepKind,
   type StepResult,
   StepUnavailableError,
+  type TargetMethods,
   type TransformKind,
 } from "../../steps/mod.ts";
-
-const NOT_PLANNED = "a dry run needs the columns of the input, which its options leave open";
 
 /** Runs `task` with the current step. The caller has checked that its kind declares the methods that `task` calls. */
 type Use<Methods> = { use<R>(task: (step: Methods) => Promise<R>): Promise<R> };
 
-export type OpenStep = Required<Omit<PassStep, "retire">> & JobSink & Use<SinkMethods>;
-export type OpenSource = Required<SourceStep> & Use<SourceMethods>;
+export type OpenStep = Required<Omit<PassStep, "retire">> & TargetMethods & Use<SinkMethods> & Pick<SinkMethods, "withReplica">;
+export type OpenSource = Required<SourceStep> & Use<SourceMethods> & {
+  /** Removes the values of references from the errors of records. `run` does so by itself. */
+  redact(records: SourceRecords): SourceRecords;
+};
 
 /** `options` are valid, with references in place of secrets. Their values never leave the step. */
 export function openStep(
@@ -63,7 +64,6 @@ export function openStep(
   return {
     call: (records, signal) =>
       opener.use(async (step) => {
-        if (context.mode.job?.isDryRun && records.length > 0) throw new PermanentError(NOT_PLANNED);
         const results = await step.call(records, signal);
         return results.map((result) => opener.redactResult(result));
       }),
@@ -95,7 +95,12 @@ export function openSource(
   context: HostContext,
 ): OpenSource {
   const opener = new Opener<SourceStep & SourceMethods>(kind, options, context);
+  const redact: OpenSource["redact"] = (records) =>
+    records instanceof SourceBatch && records.parts.failed.size === 0
+      ? records
+      : Array.from(records, (it) => opener.redactRecord(it));
   return {
+    redact,
     partitions: (signal) =>
       opener.use(async (it) => await it.partitions?.(signal) ?? ONLY_PARTITION),
     async run({ from, push, signal, progress, ...rest }) {
@@ -103,9 +108,7 @@ export function openSource(
       let point = from;
       const pushAndNote: Push = async (records, sender) => {
         const { sequence = 0n, position = NO_BYTES } = records.at(-1) ?? {};
-        const isClean = records instanceof SourceBatch && records.parts.failed.size === 0;
-        const redacted = isClean ? records : Array.from(records, (it) => opener.redactRecord(it));
-        const outcome = await push(redacted, sender);
+        const outcome = await push(redact(records), sender);
         if (sequence > 0n) point = { sequence, position };
         return outcome;
       };
@@ -333,7 +336,7 @@ class Opener<T extends Step | SourceStep> {
     if (error instanceof StepUnavailableError) {
       const Kind = [DecisionError, PermanentError].find((it) => error instanceof it);
       const redacted = new (Kind ?? StepUnavailableError)(
-        { text: message, failureKind },
+        { text: message, failureKind, cause: data?.cause },
         error.results.map((it) => it && this.redactResult(it)),
         error.address,
       );

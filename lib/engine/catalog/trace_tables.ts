@@ -3,6 +3,7 @@ import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Shape } from "../../model/record/mod.ts";
 import { type InputTable, optionsWithoutValues, type TransformKind } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
+import { decideByTable } from "./table_conditions.ts";
 
 type Metadata = ReadonlyMap<string, string>;
 
@@ -20,6 +21,8 @@ export function reshapeOf(
 /** Whether the stage is a transform that leaves the rows of a table as they are. */
 export function skipsTable(stage: Stage, metadata: Metadata): boolean {
   const kind = stage.stageType === "transform" ? findStep("transform", stage.builtin) : undefined;
+  const expression = kind?.rows?.passesIf?.(stage.config);
+  if (expression !== undefined) return decideByTable({ type: "expression", expression }, metadata) === true;
   return kind?.rows?.skips?.(optionsOf(kind, stage), metadata) === true;
 }
 
@@ -32,7 +35,7 @@ function optionsOf(kind: TransformKind, stage: Stage): unknown {
   return OPTIONS.get(stage);
 }
 
-/** By sink. A table does not pass a route, or a transform that can be meant to keep it from the sink. */
+/** By sink. A table passes a condition, or a transform that can be meant to keep it from the sink, only if its name decides that. */
 export function traceTables(
   spec: PipelineSpec,
   stageId: string,
@@ -44,10 +47,25 @@ export function traceTables(
   const passed = stage.stageType === "source" ? tables : transform(stage, tables);
   const found = new Map<string, readonly InputTable[]>();
   for (const { fromStage, toStage, condition } of passed.length === 0 ? [] : spec.edges) {
-    if (fromStage !== stageId || condition !== undefined) continue;
-    for (const [id, some] of traceTables(spec, toStage, passed)) found.set(id, some);
+    if (fromStage !== stageId) continue;
+    const taken = passed.filter(({ metadata }) => decideByTable(condition, metadata));
+    for (const [id, some] of taken.length === 0 ? [] : traceTables(spec, toStage, taken)) {
+      // Branches can meet again. The tables keep their order.
+      const all = new Map([...found.get(id) ?? [], ...some].map((it) => [it.metadata, it]));
+      found.set(id, found.has(id) ? tables.flatMap(({ metadata }) => all.get(metadata) ?? []) : some);
+    }
   }
   return found;
+}
+
+/** Returns the stages that all rows of a table pass, up to their only sink; undefined if they can take several ways. */
+export function findWay(spec: PipelineSpec, stageId: string, metadata: Metadata): Stage[] | undefined {
+  const stage = spec.stages.find(({ id }) => id === stageId) as Stage;
+  if (stage.stageType === "sink") return [stage];
+  const [edge, other] = spec.edges.filter(({ fromStage, condition }) => fromStage === stageId && decideByTable(condition, metadata) !== false);
+  const isOnly = edge && !other && decideByTable(edge.condition, metadata) && stage.routingRules.length === 0;
+  const rest = isOnly ? findWay(spec, edge.toStage, metadata) : undefined;
+  return rest && [stage, ...rest];
 }
 
 function transform(

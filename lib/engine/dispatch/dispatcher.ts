@@ -25,7 +25,7 @@ import { connectByGrpc } from "../services/connect_by_grpc.ts";
 import type { Connect } from "../services/connection.ts";
 import { InFlightRecords } from "../services/in_flight_records.ts";
 import { MisroutedRecords } from "../services/misrouted_records.ts";
-import type { StepAccess } from "../services/step_service.ts";
+import type { StepAccess, StepService } from "../services/step_service.ts";
 import { StageTaps } from "../taps/stage_taps.ts";
 import { findDelivery, flushForDeparture } from "./departing_lanes.ts";
 import { discardBacklog } from "./discard_backlog.ts";
@@ -171,9 +171,10 @@ export class Dispatcher implements RunnerEvents {
     return this.#runners.get(pipelineId);
   }
 
-  /** Creates the steps of these pipelines, which otherwise wait for their first record. */
-  openPipelines(ids: readonly string[]): void {
+  /** Creates the steps of these pipelines, which otherwise wait for their first record. Returns them by pipeline and stage. */
+  openPipelines(ids: readonly string[]): Map<string, ReadonlyMap<string, StepService>> {
     this.#startRunners(ids.filter((id) => !this.#runners.has(id)));
+    return new Map(ids.map((id) => [id, this.#runners.get(id)?.listSteps() ?? new Map()]));
   }
 
   /** Lets the sinks with `exactlyOnce` compare their databases, if this node owns partitions for them. */

@@ -27,6 +27,7 @@ import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
 import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { entryStagesFor } from "../routing/source_route.ts";
+import type { StepService } from "../services/step_service.ts";
 import { ServicePool, type ServicePoolOptions } from "../services/service_pool.ts";
 import { callStage, type StageCallOptions } from "../services/stage_call.ts";
 import type { StageTaps } from "../taps/stage_taps.ts";
@@ -147,6 +148,11 @@ export class PipelineRunner implements PipelinePorts {
   /** A stop does not wait for the turn of such a pipeline. */
   get onlyWaitsForMemory(): boolean {
     return this.#memory.isWaiting && this.#calls.size === this.#memory.passCount;
+  }
+
+  /** Returns the built-in transforms and sinks, also the `dlq`, by the ids of their stages. */
+  listSteps(): Map<string, StepService> {
+    return new Map(this.#pools.values().flatMap(({ stage, step }) => step ? [[stage.id, step] as const] : []));
   }
 
   /** Undefined unless the stage has a built-in step. */

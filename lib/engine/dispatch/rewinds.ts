@@ -8,7 +8,7 @@ import type { ResumePoint, SourcePartition } from "../../steps/mod.ts";
 import {
   findBuiltInSource,
   findStep,
-  inputOf,
+  inputOf, offerOf,
   openPosition,
   sealPosition,
 } from "../catalog/mod.ts";
@@ -40,7 +40,7 @@ export function findSourcePartition(
     spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keys);
   const kind = source && findStep("source", source.builtin);
   const canRewind = source !== undefined && kind?.exactlyOnce?.rewind !== undefined &&
-    !filtersRepeats && access.mode.job?.incrementOf?.(spec.id, source.id) === undefined;
+    !filtersRepeats && !(access.mode.job !== undefined && offerOf(source));
   const own = buffer.findPartition(sourceId, partition);
   return {
     generation: entry.resetRevision ?? 0,

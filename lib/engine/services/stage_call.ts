@@ -3,7 +3,6 @@ import type { CallFailure, CallKind, CallOutcome, Deferral } from "../dispatch/c
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
 import {
   findFailureKind,
-  type Mode,
   type StepResult,
   StepUnavailableError,
 } from "../../steps/mod.ts";
@@ -15,7 +14,6 @@ import { Code } from "./status_code.ts";
 export type StageCallOptions = {
   readonly clock: Clock;
   readonly inFlight: InFlightRecords;
-  readonly access?: { readonly mode: Mode };
   /** Aborted when the node must not deliver records any more. */
   readonly signal: AbortSignal;
 };
@@ -30,7 +28,6 @@ export function callStage(
   options: StageCallOptions,
 ): Promise<Outcome> | Deferral {
   const now = options.clock.monotonic();
-  options.access?.mode.job?.onCall?.(services.name, records);
   const call = (service: StageService, some: RecordList) =>
     callService(service, services.name, kind, some, options);
   if (!services.isKeyed || records.length === 0) {

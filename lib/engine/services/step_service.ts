@@ -13,9 +13,11 @@ import {
 import {
   type Backlog,
   type ClusterMemory,
+  findFailureKind,
   fromStageConfig,
   type HostContext,
-  type JobContext,
+  type LoadJournal,
+  type Mode,
   type JoinPass,
   type Notice,
   PermanentError,
@@ -23,6 +25,8 @@ import {
   StepUnavailableError,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
+import type { JobKeys } from "../keys/job_keys.ts";
+import { JobSink } from "./job_sink.ts";
 import { findRequestScope } from "./request_scope.ts";
 import { SharedBackoff, type SharedBackoffOptions } from "./shared_backoff.ts";
 import { SinkWitness } from "./sink_witness.ts";
@@ -41,7 +45,14 @@ export type StepAccess =
     | "freeMemoryBytes"
     | "mirrors"
   >
-  & { readonly onLoss?: (pipelineId: string) => void };
+  & {
+    readonly onLoss?: (pipelineId: string) => void;
+    /** Gets every notice of a step in a job, and its permanent errors. */
+    readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
+    /** See `SinkContext.journal`; by pipeline. */
+    readonly journals?: ReadonlyMap<string, LoadJournal>;
+    readonly jobKeys?: JobKeys | undefined;
+  };
 
 export type StepServiceOptions = SharedBackoffOptions & {
   readonly pipelineId: string;
@@ -64,6 +75,8 @@ export type StepServiceOptions = SharedBackoffOptions & {
 export class StepService implements StageService {
   readonly serviceId = "";
   readonly notices: StageNotices;
+  /** Set for a sink in a job. */
+  readonly sink: JobSink | undefined;
   readonly #step: OpenStep | undefined;
   readonly #backoff: SharedBackoff;
   readonly #witness: SinkWitness | undefined;
@@ -80,7 +93,7 @@ export class StepService implements StageService {
     const status = this.notices = new StageNotices(clock, {
       onWarning: (text) => logger.warn(text, { pipeline: pipelineId, stage: stage.id }),
       onLoss: () => access.onLoss?.(pipelineId),
-      onNotice: (notice) => access.mode.job?.onNotice?.(pipelineId, stage.id, notice),
+      onNotice: (notice) => access.onNotice?.(pipelineId, stage.id, notice),
     });
     const context = {
       ...access,
@@ -97,6 +110,8 @@ export class StepService implements StageService {
       watchDeadLetters: options.watchDeadLetters,
       takesDeadLetters: options.takesDeadLetters,
       memory: this.#witness,
+      journal: options.takesDeadLetters ? undefined : access.journals?.get(pipelineId),
+      keptKeys: access.jobKeys?.of(pipelineId, stage.id),
       ...spec && {
         whyRefused: () => whyRefused(spec(), stage.id),
         conceal: (notice: Notice) => concealNotice(spec(), stage.id, notice),
@@ -106,18 +121,22 @@ export class StepService implements StageService {
       requestScope: () =>
         plane && findRequestScope(plane.localState, pipelineId, stage.id, access.mode),
     };
-    const step = this.#step = kind && openStep(kind, fromStageConfig(stage.config), context);
+    const written = fromStageConfig(stage.config);
+    if (kind?.role === "sink" && access.mode.job !== undefined) {
+      // A sink that is opened again writes only a part of the input.
+      const part: Mode = { kind: "continuing_job", job: access.mode.job };
+      const sink = this.sink = new JobSink(stage.id, (ending, other) => openStep(kind, other ?? written, { ...context, ending, mode: other ? part : access.mode }));
+      this.#step = {
+        ...sink.own.step,
+        call: (records, signal) => sink.call(records, signal),
+        probe: (signal) => sink.probe(signal),
+        close: () => sink.close(),
+      };
+    } else this.#step = kind && openStep(kind, written, context);
     if (options.takesDeadLetters && kind?.files?.isLocal) {
       // Opening the sink restricts the files that exist. The first dead letter reports an error.
-      step?.use(() => Promise.resolve()).catch(() => {});
+      this.#step?.use(() => Promise.resolve()).catch(() => {});
     }
-    const { mode } = access;
-    if (step === undefined || kind?.role !== "sink" || mode.job?.addSink === undefined) return;
-    const sink = mode.job.addSink(pipelineId, stage.id, step, (written, addOutput) => {
-      const job: JobContext = { ...mode.job, addOutput: (_, __, output) => addOutput(output) };
-      return openStep(kind, written, { ...context, mode: { kind: "continuing_job", job } });
-    });
-    this.#step = { ...step, call: sink.call.bind(sink), probe: sink.probe, close: sink.close };
   }
 
   get openCalls(): number {
@@ -191,7 +210,8 @@ export class StepService implements StageService {
       if (!signal.aborted) this.#backoff.onFailure(unavailable?.address);
       if (error instanceof PermanentError) {
         const { access, pipelineId } = this.options;
-        access.mode.job?.onPermanentError?.(pipelineId, this.stage.id, error.message);
+        const cause = { text: error.message, failureKind: findFailureKind(error) };
+        access.onNotice?.(pipelineId, this.stage.id, { kind: "wait", key: "call", isPermanent: true, ...cause });
       }
       throw error;
     } finally {

@@ -37,6 +37,8 @@ export type PartitionRunOptions = PostsOptions & {
   readonly unseal: (bytes: Uint8Array) => Uint8Array;
   /** See `Progress.flush`. */
   readonly flush: () => void;
+  /** See `Progress.secureFinished`. */
+  readonly secureFinished: () => Promise<boolean>;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
   readonly onStopped: () => void;
@@ -215,6 +217,7 @@ export class PartitionRun {
       isFinished: (sequence) => partition.hasFinished(sequence),
       rebase: () => void (isRebased = true),
       flush: this.options.flush,
+      secureFinished: this.options.secureFinished,
       setWaitingSince: (at) => waitingSince = at,
       setName: (name) => partition.name = name,
       onPause: (listener) => onPause = listener,

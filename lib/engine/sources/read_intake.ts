@@ -48,6 +48,8 @@ export type Reading = {
   readonly seal: (state: Uint8Array) => Uint8Array;
   readonly storage: Storage;
   readonly held?: HeldRead | undefined;
+  /** Gets each run before its records are delivered. */
+  readonly onRun?: (run: RecordRun) => void;
   /** See `Progress.onPause`. */
   readonly onPause?: ((ended: Promise<void>) => void) | undefined;
 };
@@ -125,6 +127,7 @@ export class ReadIntake {
         1 + Math.floor(records.bytes * run.count / records.length),
       );
       if (partition.hasEarlierOwners) partition.vouch(partition.committedOffset, run.last);
+      reading.onRun?.(run);
       lateWrites?.watch();
       if (storesFirst) void lateWrites?.secure(run);
       else onRecords(partition, pipelineIds);

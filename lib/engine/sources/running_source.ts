@@ -3,46 +3,23 @@ import {
   backoffPause,
   BALANCE_LIMITS,
   type Cancel,
-  ConveyorError,
   equalItems,
   messageOf,
   type Millis,
   type NodeId,
   type Rng,
 } from "../../base/mod.ts";
-import {
-  findSinkKey,
-  findStep,
-  openPosition,
-  type OpenSource,
-  openSource,
-  readsQueue,
-  sealPosition,
-  stateFor,
-} from "../catalog/mod.ts";
-import {
-  endsWithInput,
-  findFailureKind,
-  fromStageConfig,
-  incrementOf,
-  ONLY_PARTITION,
-  PermanentError,
-  restartRemedy,
-  type SourceKind,
-  StageNotices,
-  type Storage,
-  writtenOptions,
-} from "../../steps/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import { findStep, openPosition, type OpenSource, readsQueue } from "../catalog/mod.ts";
+import { endsWithInput, findFailureKind, type JobEnding, ONLY_PARTITION, type SourceKind, type StageNotices, type Storage } from "../../steps/mod.ts";
 import { internalSourceOf, type SourcePosition } from "../../cluster/state/mod.ts";
-import { rateLimited } from "../../base/telemetry/mod.ts";
-import type { StepAccess } from "../services/step_service.ts";
+import type { StepAccess, StepService } from "../services/step_service.ts";
+import { isFinal, openStage } from "./open_stage.ts";
 import { PartitionRetirement } from "./partition_retirement.ts";
 import type { PartitionRunOptions } from "./partition_run.ts";
 import { PartitionRuns } from "./partition_runs.ts";
 import { findSourceDuty, type SourceDuty } from "./plan_role.ts";
-import { SourceGuard } from "./source_guard.ts";
 import { type SourceStage } from "./source_stages.ts";
-import { type NoticeOrigin, storeNotice } from "./store_notice.ts";
 
 export interface SourceListener {
   /** A source has other partitions for the plan. */
@@ -64,6 +41,7 @@ export type RunningSourceOptions =
     | "seal"
     | "unseal"
     | "flush"
+    | "secureFinished"
     | "failsForGood"
     | "mayDrain"
     | "hasExactlyOnce"
@@ -78,9 +56,12 @@ export type RunningSourceOptions =
     readonly retention?: { readonly nodeId: NodeId; readonly retentionMs: Millis };
     /** The records that sinks hold for their objects. */
     readonly held?: { flushIfAllHeld(pipelineId: string): void };
+    /** The built-in steps of a job, by pipeline and stage. */
+    readonly steps?: ReadonlyMap<string, ReadonlyMap<string, StepService>>;
   };
 
-const LOG_INTERVAL_MS = 10_000;
+/** How often a source of a job looks whether the dead letters are in their file. */
+const LETTER_CHECK_MS: Millis = 10;
 /** Key of the notice that the partitions cannot be listed. */
 const LISTING = Symbol();
 const INHERITED = Symbol();
@@ -96,6 +77,7 @@ const RETRY: Backoff = { initial: 50, max: 1_000 };
 /** The built-in source of a pipeline: this node reads the partitions that it owns. */
 export class RunningSource {
   readonly runs: PartitionRuns;
+  readonly ending: JobEnding;
   readonly #source: OpenSource;
   readonly #options: PartitionRunOptions & { readonly status: StageNotices };
   readonly #listener: SourceListener;
@@ -120,84 +102,40 @@ export class RunningSource {
     options: RunningSourceOptions,
   ) {
     const { pipelineId, stage } = found;
-    const { stepAccess, clock, timers, rng } = options;
+    const { mode } = options.stepAccess;
+    const isJob = mode.job !== undefined;
     this.#listener = options.listener;
-    const logger = rateLimited(options.logger, { clock, intervalMs: LOG_INTERVAL_MS });
     const sourceId = stage.selector.serviceName;
-    const origin: NoticeOrigin = {
-      plane: options.plane,
-      logger: options.logger,
-      pipelineId,
-      stageId: stage.id,
-      isJob: stepAccess.mode.job !== undefined,
-      signal: (this.drains ? this.#ended : this.#abort).signal,
-    };
-    const status = new StageNotices(clock, {
-      onWarning: (text) => options.logger.warn(text, { source: sourceId }),
-      onLoss: () => stepAccess.onLoss?.(pipelineId),
-      onNotice: (notice) => {
-        if (stepAccess.mode.job !== undefined) {
-          stepAccess.mode.job.onNotice?.(pipelineId, stage.id, notice);
-        } else if (notice.kind === "note") logger.info(notice.text);
-      },
-      store: (key, text) => storeNotice(origin, key, text),
-    });
-    options.records.sourceNotices.set(sourceId, status);
-    const common = { ...stepAccess, pipelineId, stageId: stage.id, clock, timers, rng, logger };
-    const guard = new SourceGuard(found, options.plane, common, this.#abort.signal);
-    const context = {
-      ...common,
-      feedsMask: guard.feedsMask,
-      whyRefused: guard.whyRefused,
-      conceal: guard.conceal,
-      findExposures: guard.findExposures,
-      status,
-      hasExactlyOnce: () => options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true,
-      sinkKey: () =>
-        findSinkKey(options.plane.localState.pipelines.get(pipelineId)?.spec.stages ?? []),
+    const signals = { reading: this.#abort.signal, reporting: (this.drains ? this.#ended : this.#abort).signal };
+    const opened = openStage(found, kind, options, signals, {
       positions: () => this.#findPositions(),
-      sequenceOf: (partition: number) => this.#findPosition(partition)?.sequence,
-      forgottenUpToMs: () => options.plane.localState.retention.forgotten.get(sourceId)?.goneAt,
-    };
-    const source = this.#source = openSource(kind, fromStageConfig(stage.config), context);
-    const input = kind.input(writtenOptions(kind, stage.config));
-    const increment = incrementOf(context);
+      sequenceOf: (partition) => this.#findPosition(partition)?.sequence,
+    });
+    const { source, input, hasExactlyOnce } = opened;
+    this.#source = source;
+    this.ending = opened.ending;
     const storage = (isRebased: boolean): Storage => {
-      if (increment !== undefined) return increment.storage;
       // The broker keeps the messages of a job until they are finished.
-      if (stepAccess.mode.kind === "whole_job" || readsQueue(stage)) return "never";
+      if (mode.kind === "whole_job" || readsQueue(stage)) return "never";
       const isRenumbered = isRebased || input === "rereadable";
-      return input === "transient" || (isRenumbered && context.hasExactlyOnce()) ? "first" : "late";
+      return input === "transient" || (isRenumbered && hasExactlyOnce()) ? "first" : "late";
     };
-    const isLocal = kind.files?.isLocal === true;
-    // A job does not wait for a file as it does for a server.
-    const failsForGood = (error: unknown) =>
-      endsWithInput(stepAccess.mode) &&
-      (error instanceof PermanentError || (isLocal && !(error instanceof ConveyorError)));
     this.#options = {
       ...options,
-      logger,
-      source,
+      ...opened,
       pipelineId,
       sourceId,
-      storedSourceId: readsQueue(stage) && !origin.isJob ? internalSourceOf(sourceId) : sourceId,
+      storedSourceId: readsQueue(stage) && !isJob ? internalSourceOf(sourceId) : sourceId,
       createdRevision: found.createdRevision,
-      status,
       storage,
-      seal: (state) =>
-        sealPosition(stage, state, options.plane.localState.featureVersion, guard.masked.text),
-      unseal: (bytes) => {
-        guard.masked.restore(openPosition(bytes).masked ?? "");
-        return stateFor(kind, input === "stable", bytes, restartRemedy(context));
-      },
       flush: () => options.held?.flushIfAllHeld(pipelineId),
-      failsForGood,
+      secureFinished: () => this.#secureFinished(options),
+      failsForGood: (error) => endsWithInput(mode) && isFinal(kind, error),
       mayDrain: () => {
         // A new pipeline with the same name must not get the records.
         const { createdRevision = 0 } = options.plane.localState.pipelines.get(pipelineId) ?? {};
         return this.drains && createdRevision === found.createdRevision;
       },
-      hasExactlyOnce: context.hasExactlyOnce,
       onStopped: () => this.update(),
       onEnded: () => options.listener.onRunsChanged(),
     };
@@ -208,7 +146,7 @@ export class RunningSource {
         ...this.#options,
         ...retention,
         findGone: (positions) => source.use((it) => it.findGone(positions)),
-        isJob: origin.isJob,
+        isJob,
       })
       : undefined;
   }
@@ -274,6 +212,16 @@ export class RunningSource {
     await stopped;
     this.#ended.abort();
     records.sourceNotices.delete(sourceId);
+  }
+
+  /** The job moves the dead letters from the store to their file. */
+  async #secureFinished({ records, timers, steps }: RunningSourceOptions): Promise<boolean> {
+    const { pipelineId } = this.found;
+    while (records.hasDeadLetters(pipelineId)) {
+      if (this.#abort.signal.aborted) return false;
+      await sleep(timers, LETTER_CHECK_MS);
+    }
+    return !steps?.get(pipelineId)?.values().some(({ sink }) => sink?.unwrittenTargets.length);
   }
 
   #startRound(): void {

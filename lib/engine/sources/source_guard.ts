@@ -25,7 +25,7 @@ export class SourceGuard {
   #hasPassed = false;
 
   constructor(
-    private readonly found: SourceStage,
+    private readonly found: Pick<SourceStage, "pipelineId" | "stage">,
     private readonly plane: Pick<ControlPlane, "localState">,
     private readonly context: Omit<HostContext, "status">,
     private readonly signal: AbortSignal,

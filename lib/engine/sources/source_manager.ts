@@ -5,7 +5,10 @@ import { findPlanRole, type PlanRole } from "./plan_role.ts";
 import { RunningSource, type RunningSourceOptions, type SourceListener } from "./running_source.ts";
 import { isSameSource, type SourceStage, SourceStages } from "./source_stages.ts";
 
-export type SourceManagerOptions = Omit<RunningSourceOptions, "listener">;
+export type SourceManagerOptions = Omit<RunningSourceOptions, "listener"> & {
+  /** The ids of the sources to run; by default all. */
+  readonly only?: ReadonlySet<string>;
+};
 
 /** How soon a new leader, or another `node` of a pipeline, is noticed. */
 const CHECK_MS: Millis = 500;
@@ -72,7 +75,7 @@ export class SourceManager {
   }
 
   /** The sources that run, by source id. */
-  get running(): ReadonlyMap<string, Pick<RunningSource, "found" | "hasEnded" | "failures">> {
+  get running(): ReadonlyMap<string, Pick<RunningSource, "found" | "hasEnded" | "failures" | "ending">> {
     return this.#sources;
   }
 
@@ -109,6 +112,7 @@ export class SourceManager {
   #followPipelines(): void {
     this.#hasNewPipelines = true;
     for (const [sourceId, next] of this.#stages.takeChanges(this.options.plane.localState)) {
+      if (this.options.only?.has(sourceId) === false) continue;
       const current = this.#sources.get(sourceId)?.found;
       if (current && next && isSameSource(current, next)) continue;
       this.#stopSource(sourceId);

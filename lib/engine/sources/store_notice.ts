@@ -3,12 +3,11 @@ import { NOTICE_LIMITS } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 
-export type NoticeOrigin = {
+type NoticeOrigin = {
   readonly plane: ControlPlane;
   readonly logger: Logger;
   readonly pipelineId: string;
   readonly stageId: string;
-  readonly isJob: boolean;
   readonly signal: AbortSignal;
 };
 

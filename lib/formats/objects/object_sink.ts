@@ -89,7 +89,7 @@ class ObjectSink implements JobOutput {
   constructor(private options: ObjectSinkOptions, private readonly context: StepContext) {
     if (options.stage === undefined) return;
     this.#ofJob = new OpenObjects(context.spoolDir);
-    context.mode.job?.addOutput?.(context.pipelineId, context.stageId, this);
+    if (context.ending) context.ending.output = this;
   }
 
   update(options: ObjectSinkOptions): this {

@@ -118,7 +118,7 @@ export class Round implements Hold {
 
   async #retry(attempt: () => Promise<void>, maxPauseMs: Millis): Promise<void> {
     const { context, onFailure } = this.options;
-    const { status, timers, mode, pipelineId, stageId, redact = String } = context;
+    const { status, timers, pipelineId, stageId, redact = String } = context;
     const { signal } = this.#abort;
     for (let attempts = 1;; attempts++) {
       const pauseMs = backoffPause({ initial: MIN_RETRY_MS, max: maxPauseMs }, attempts);
@@ -138,12 +138,10 @@ export class Round implements Hold {
         status.report({
           kind: "wait",
           key: this.#notice,
-          text: error.message,
+          text: redact(error.message),
           failureKind: findFailureKind(error),
+          isPermanent: error instanceof PermanentError,
         });
-        if (error instanceof PermanentError) {
-          mode.job?.onPermanentError?.(pipelineId, stageId, redact(error.message));
-        }
         onFailure();
       }
       await sleep(timers, pauseMs, signal);

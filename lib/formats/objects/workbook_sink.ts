@@ -64,7 +64,7 @@ class WorkbookSink implements JobOutput {
   constructor(private options: WorkbookSinkOptions, private readonly context: StepContext) {
     this.#spool = new Spool(context.spoolDir);
     this.#sheet = options.sheet ?? parseTemplate(DEFAULT_SHEET);
-    context.mode.job?.addOutput?.(context.pipelineId, context.stageId, this);
+    if (context.ending) context.ending.output = this;
   }
 
   update(options: WorkbookSinkOptions): this {

@@ -1,12 +1,12 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
 import { Semaphore } from "../../base/concurrency.ts";
 import {
+  type DeclaredTables,
   endsWithInput,
-  incrementOf,
   type InputTable,
-  type KeptText,
   PermanentError,
   type SourceContext,
+  type TablePlan,
 } from "../../steps/step.ts";
 import { FileError, isListFormat } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
@@ -37,6 +37,14 @@ export type InputFile = {
   use(read: (file: ReadableFile) => Promise<void>): Promise<void>;
 };
 
+/** What a job knows beyond its files. */
+export type JobTyping = {
+  /** The result of `encodeKept` in an earlier run. */
+  readonly keptTypes?: string | undefined;
+  /** Whether a sink updates rows by a key. */
+  readonly hasKey?: boolean;
+};
+
 type Table = {
   readonly survey: TableSurvey;
   /** The first file or sheet, for messages. */
@@ -65,26 +73,26 @@ export class InputTables {
   readonly #flatColumns = new Map<string, FlatColumns>();
   readonly #emptyFiles = new Set<string>();
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
-  #isDeclared = false;
+  /** The notes of the first pass, until `report`. */
+  readonly #notes: string[] = [];
+  readonly #declared = new Map<InputTable | undefined, Table>();
   readonly #lock = new Semaphore(1);
-  readonly #store: KeptText | undefined;
   /** What earlier runs of the job have found. */
-  #kept: KeptTypes | undefined;
+  readonly #kept: KeptTypes | undefined;
   /** By the key of their table. */
   readonly #commonColumns = new Map<string, CommonColumns>();
 
   constructor(
     private readonly options: Omit<ReadOptions, "name"> & { readonly arePages?: boolean },
     private readonly context: SourceContext,
+    private readonly job: JobTyping = {},
   ) {
-    const { mode, pipelineId, stageId } = context;
-    this.#store = options.detectTypes ? mode.job?.keptTypes?.(pipelineId, stageId) : undefined;
+    const text = options.detectTypes ? job.keptTypes : undefined;
+    this.#kept = text === undefined ? undefined : decodeKeptTypes(text);
+    for (const sheet of this.#kept?.sharedSheets ?? []) this.#sharedSheets.add(sheet);
   }
 
-  /**
-   * Reads the files that are new or have changed. A job does so only once, since its sinks rely on the types.
-   * Throws PermanentError.
-   */
+  /** For a source that lists its files again and again. It reads those that are new or have changed. Throws PermanentError. */
   survey(files: readonly InputFile[], signal?: AbortSignal): Promise<void> {
     return this.#lock.run(() => this.#surveyAll(files, signal));
   }
@@ -123,17 +131,16 @@ export class InputTables {
     const extended = fileColumn ? addFileColumn(typing, fileColumn, file, pass) : typing;
     if (!flatten) return extended;
     const key = this.#keyOf(file, undefined);
-    const { mode, pipelineId } = this.context;
     const columns = this.#flatColumns.get(key) ?? new FlatColumns(flatten, {
       earlier: this.#kept?.tables.get(key)?.paths ?? [],
-      addsNulls: mode.job?.hasKey?.(pipelineId) === true,
+      addsNulls: this.job.hasKey === true,
     });
     this.#flatColumns.set(key, columns);
     return reshapeObjects(extended, columns.reshape, pass);
   }
 
   async #surveyAll(files: readonly InputFile[], signal: AbortSignal | undefined): Promise<void> {
-    if (this.options.follow || this.#isDeclared) return;
+    if (this.options.follow) return;
     const listing = files.map(({ name, version }) => `${name} ${version}`).join("\n");
     if (this.#refusal?.listing === listing) throw this.#refusal.error;
     for (const file of files) {
@@ -141,13 +148,12 @@ export class InputTables {
       this.#files.set(file.name, file);
     }
     if (this.#fresh.size === 0) return;
-    this.#loadKept();
     const isFirst = this.#tables.size === 0;
     try {
       for (const name of this.#fresh) {
         await this.#surveyFile(this.#files.get(name) as InputFile, signal);
       }
-      this.#findTypes();
+      this.findTypes();
     } catch (error) {
       // The next attempt must not know the columns of a file that is corrected by then.
       this.#tables.clear();
@@ -156,27 +162,16 @@ export class InputTables {
       for (const name of this.#files.keys()) this.#fresh.add(name);
       if (isFirst && error instanceof PermanentError) this.#refusal = { listing, error };
       throw error;
-    }
-    try {
-      if (endsWithInput(this.context.mode)) await this.#declare();
     } finally {
-      for (const table of this.#tables.values()) this.#report(table);
+      this.report();
     }
-    await this.context.mode.job?.waitForStart?.();
     this.#fresh.clear();
     this.#refusal = undefined;
   }
 
-  #loadKept(): void {
-    if (this.#store === undefined) return;
-    const text = this.#store.earlier;
-    const kept = this.#kept = text === undefined ? undefined : decodeKeptTypes(text);
-    for (const sheet of kept?.sharedSheets ?? []) this.#sharedSheets.add(sheet);
-  }
-
-  /** Call it before the first record. */
-  async #saveKept(): Promise<void> {
-    if (this.#store === undefined || this.#tables.size === 0) return;
+  /** Returns the types for the next run, and warns of those that have changed. Undefined if there are none. */
+  encodeKept(): string | undefined {
+    if (!this.options.detectTypes || this.#tables.size === 0) return undefined;
     const tables = new Map(this.#kept?.tables);
     for (const [name, { survey, typed }] of this.#tables) {
       const found = (typed?.columnNames ?? []).map((column) => {
@@ -197,12 +192,23 @@ export class InputTables {
       const common = this.#commonColumns.get(name)?.names ?? tables.get(name)?.common;
       tables.set(name, updateTable(tables.get(name), { ...table, common }, found));
     }
-    const kept = { tables, sharedSheets: this.#sharedSheets };
-    await this.#store.save(encodeKeptTypes(kept));
+    return encodeKeptTypes({ tables, sharedSheets: this.#sharedSheets });
   }
 
-  async #surveyFile(file: InputFile, signal: AbortSignal | undefined): Promise<void> {
-    const { name } = file;
+  async #surveyFile({ name, use }: InputFile, signal: AbortSignal | undefined): Promise<void> {
+    try {
+      await use(async (content) => void await this.add(name, content, { signal }));
+    } catch (error) {
+      // On a node, the reader of the file reports it, and the other files are read.
+      if (error instanceof FileError && endsWithInput(this.context.mode)) {
+        throw new PermanentError(error.about(name));
+      }
+      if (!(error instanceof FileError || error instanceof FileChangedError)) throw error;
+    }
+  }
+
+  /** Reads as much of a file as its types need, and returns whether that was all. Throws FileError. */
+  async add(name: string, content: ReadableFile, pass: Pick<ReadOptions, "signal" | "refusesOpenEnd">): Promise<boolean> {
     const { detectTypes, types, snakeCase, flatten, fileColumn } = this.options;
     const needsRows = Boolean(detectTypes || types);
     let readsOn = needsRows;
@@ -225,43 +231,30 @@ export class InputTables {
         });
         return { ...objects, convert };
       },
-      note: (text) => this.#note(`${name}: ${text}`),
+      note: (text) => this.#notes.push(`${name}: ${text}`),
       noteOnce: (text) => {
         if (!this.#givenNotes.has(text)) typing.note(text);
         this.#givenNotes.add(text);
       },
     };
-    try {
-      await file.use(async (content) => {
-        const isFirstPass = endsWithInput(this.context.mode);
-        const reshaped = this.#reshape(typing, name, "first");
-        const options = {
-          ...this.options,
-          name,
-          typing: reshaped,
-          hidesRows: this.context.feedsMask?.(),
-          signal,
-          isFirstPass,
-          // The next run would continue within the value.
-          refusesOpenEnd: incrementOf(this.context) !== undefined,
-          offersItems: true,
-        };
-        const reader = await openReader(content, options);
-        if (reader.detected !== undefined && !readsOn) return;
-        while ((await reader.read("final")).length > 0 && readsOn) {
-          isEmpty = false;
-          signal?.throwIfAborted();
-        }
-        // `[]` says that there are no records.
-        if (isEmpty && !isListFormat(reader.detected)) this.#emptyFiles.add(name);
-      });
-    } catch (error) {
-      // On a node, the reader of the file reports it, and the other files are read.
-      if (error instanceof FileError && endsWithInput(this.context.mode)) {
-        throw new PermanentError(error.about(name));
-      }
-      if (!(error instanceof FileError || error instanceof FileChangedError)) throw error;
+    const reader = await openReader(content, {
+      ...this.options,
+      ...pass,
+      name,
+      typing: this.#reshape(typing, name, "first"),
+      hidesRows: this.context.feedsMask?.(),
+      isFirstPass: endsWithInput(this.context.mode),
+      offersItems: true,
+    });
+    if (reader.detected !== undefined && !readsOn) return false;
+    while ((await reader.read("final")).length > 0) {
+      if (!readsOn) return false;
+      isEmpty = false;
+      pass.signal?.throwIfAborted();
     }
+    // `[]` says that there are no records.
+    if (isEmpty && !isListFormat(reader.detected)) this.#emptyFiles.add(name);
+    return true;
   }
 
   /** On a node, the reader of each file compares its columns. Throws FileError. */
@@ -334,7 +327,8 @@ export class InputTables {
     return (isShared ? undefined : sheet) ?? tableNameOf(file);
   }
 
-  #findTypes(): void {
+  /** Call it after the last `add`. Throws PermanentError. */
+  findTypes(): void {
     for (const [key, table] of this.#tables) {
       const kept = this.#kept?.tables.get(key);
       if (kept !== undefined) table.survey.follow(kept);
@@ -348,6 +342,12 @@ export class InputTables {
     } catch (error) {
       throw error instanceof FileError ? new PermanentError(error.data) : error;
     }
+  }
+
+  /** Tells the user what the first pass has found. */
+  report(): void {
+    for (const text of this.#notes.splice(0)) this.#note(text);
+    for (const table of this.#tables.values()) this.#report(table);
   }
 
   #report(table: Table): void {
@@ -369,10 +369,9 @@ export class InputTables {
     this.#note(`columns${within}: ${described}`);
   }
 
-  /** The plan of the job can give columns other names and conversions. */
-  async #declare(): Promise<void> {
-    const { options, context: { mode, pipelineId, stageId } } = this;
-    const declared = new Map<InputTable | undefined, Table>();
+  /** Returns what the sinks of a job are to plan. */
+  declare(): DeclaredTables {
+    const { options } = this;
     for (const table of this.#tables.values()) {
       const { name, shape, findings } = table.typed as TypedTable;
       if (shape === undefined) continue;
@@ -380,17 +379,18 @@ export class InputTables {
       const surveys = options.detectTypes ? findings : undefined;
       const otherName = table.otherName?.name === name ? undefined : table.otherName;
       const headers = new Map(table.headers.values());
-      declared.set({ metadata, shape, surveys, otherName, headers }, table);
+      this.#declared.set({ metadata, shape, surveys, otherName, headers }, table);
     }
-    const tables = [...declared.keys()] as InputTable[];
-    const input = { tables, emptyFiles: [...this.#emptyFiles] };
-    for (const plan of await mode.job?.declare?.(pipelineId, stageId, input) ?? []) {
-      const table = declared.get(plan.input);
-      if (table === undefined || !options.detectTypes) continue;
-      table.typed = new TypedTable(table.typed?.name, table.survey, options, plan.columns);
+    return { tables: [...this.#declared.keys()] as InputTable[], emptyFiles: [...this.#emptyFiles] };
+  }
+
+  /** The plan of a sink can give columns other names and conversions. */
+  adopt(plans: readonly TablePlan[]): void {
+    for (const { input, columns } of this.options.detectTypes ? plans : []) {
+      const table = this.#declared.get(input);
+      if (table === undefined) continue;
+      table.typed = new TypedTable(table.typed?.name, table.survey, this.options, columns);
     }
-    await this.#saveKept();
-    this.#isDeclared = true;
   }
 
   #note(text: string): void {

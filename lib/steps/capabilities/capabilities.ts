@@ -24,9 +24,10 @@ export type { SourceEdit } from "./edits.ts";
 export type { ClusterMemory, SourcePartition } from "./exactly_once.ts";
 export type { Exposure, FindExposures, HiddenNames, TableColumns } from "./hides.ts";
 export type { Backlog, KeptKeys, KeyLimits, SharedKeys, TakeKey } from "./keys.ts";
+export type { Offer } from "./loads.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./push.ts";
-export type { JobOutput, JobSink, LoadRow, LoadSession, LoadTable, OpenSink } from "./target.ts";
+export type { JobOutput, ListedTarget, LoadRow, LoadSession, LoadTable, TableLink, TargetMethods } from "./target.ts";
 
 export type SourceCapabilities = {
   changes: Changes;

@@ -10,6 +10,8 @@ export type Keys = {
   };
   context: {
     readonly backlog?: Backlog | undefined;
+    /** Set in a job with a data directory. */
+    readonly keptKeys?: KeptKeys | undefined;
     /** Passes the pipeline's new dead letters on this node to `listener`, which replaces the stage's last one. */
     readonly watchDeadLetters?: ((listener: (record: StepRecord) => void) => void) | undefined;
   };
@@ -50,4 +52,5 @@ export interface KeptKeys {
   load(sinceMs: Millis, take: (key: Uint8Array, seenAt: Millis) => void): Promise<void>;
   /** Stores a copy of the key once `record` is finished, unless the record becomes a dead letter. */
   add(key: Uint8Array, seenAt: Millis, record: StepRecord): void;
+  onDeadLetter(record: StepRecord): void;
 }

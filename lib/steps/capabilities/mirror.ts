@@ -37,6 +37,8 @@ export type Rows<Options> = {
     readonly hasReshape?: (config: Config) => boolean;
     /** Whether the transform only drops records, by their values alone, so that every table passes it. */
     readonly keepsTables?: (config: Config) => boolean;
+    /** Returns the expression that is true for the records that the transform passes unchanged. */
+    readonly passesIf?: (config: Config) => string | undefined;
     /** Whether the transform drops records by their payload, and its option `deletes` is not set. */
     readonly filtersByPayload?: (config: Config) => boolean;
   };

@@ -1,10 +1,7 @@
-import type { RecordList, StepResult } from "../../model/record/mod.ts";
 import type { TargetRules } from "../options/value_rule.ts";
 import type { Config, Written } from "../options/written.ts";
 import type { DeclaredTables } from "../plan/facts.ts";
 import type { LoadPlan, TablePlan } from "../plan/plan.ts";
-import type { ListedTarget, TableLink } from "./sync_ports.ts";
-import type { Replica } from "./mirror_ports.ts";
 
 /** The sink describes its target: the file, table, topic or URL that it writes to. */
 export type Target = {
@@ -24,9 +21,7 @@ export type Target = {
     /** Whether it prints or posts records, instead of storing them. As a `dlq`, it gets no value that a step hides. */
     readonly showsRecords?: boolean;
   };
-  methods: Partial<
-    Pick<JobSink, "plan" | "expect" | "measure" | "withLoads" | "hold" | "listTargets">
-  >;
+  methods: Partial<TargetMethods>;
 };
 
 /** An entry of a list of loads. Only `content` is read again; the other fields are for the user's queries. */
@@ -58,13 +53,19 @@ export interface LoadTable {
   countRows(tables: readonly string[], limit?: number): Promise<readonly (number | undefined)[]>;
 }
 
-/** Opens the sink of a stage once more, with other options. Its output goes to `addOutput`, not to the job. */
-export type OpenSink = (options: Written, addOutput: (output: JobOutput) => void) => JobSink;
+/** A foreign key of a target, or an inheritance. */
+export type TableLink<Table = string> = {
+  readonly child: Table;
+  readonly parent: Table;
+  /** Whether the parent can lose a row only if the child loses all. */
+  readonly isImmediate: boolean;
+};
 
-/** A sink as a job uses it. */
-export interface JobSink {
-  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]>;
-  probe(signal: AbortSignal): Promise<void>;
+/** A table or file whose name the sink could have given. `table` is the table of the source, if the name has it. */
+export type ListedTarget = { readonly name: string; readonly table: string | undefined };
+
+/** What a job asks of a sink, beside writing records. */
+export interface TargetMethods {
   /** Looks at the targets, and writes nothing. Fails as `call` does. */
   plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan>;
   /** Prepares the targets of a plan, and a fixed target in any case. Fails as `call` does. */
@@ -77,16 +78,13 @@ export interface JobSink {
   hold(names: readonly string[], signal: AbortSignal): Promise<readonly TableLink[]>;
   /** For a sync. Lists the files, and the tables that a sink has created, whose names the options can give. */
   listTargets(signal: AbortSignal): Promise<readonly ListedTarget[]>;
-  /** Only a sink whose plans have a `definition` has it. */
-  withReplica<T>(task: (replica: Replica) => Promise<T>): Promise<T>;
-  close(): Promise<void>;
 }
 
 /** What a sink writes when the job has ended. */
 export interface JobOutput {
   /** The files or objects whose records count as delivered, but are lost without `commit`. */
   readonly unwrittenTargets?: readonly string[];
-  /** The tables, files or objects that have got rows. `JobSink.expect` takes these names. */
+  /** The tables, files or objects that have got rows. `TargetMethods.expect` takes these names. */
   readonly filledTargets?: readonly string[];
   /** Whether triggers or rules of a replaced table have fired. */
   readonly hasFiredTriggers?: boolean;
@@ -94,8 +92,11 @@ export interface JobOutput {
   readonly acceptsTriggers?: boolean;
   /** After `prepare`: the rows that had the key of an earlier row of their file. */
   readonly repeatedKeyCount?: number;
+  /** After an error of `commit`: whether the records are in the target nevertheless. */
+  readonly hasCommitted?: boolean;
   /** Does all that can take long or fail, without changing the old output. */
   prepare(): Promise<void>;
+  /** Throws a StepUnavailableError that is not permanent only if the outcome is unknown. */
   commit(): Promise<void>;
   /** Removes what was not committed. */
   close(): Promise<void>;

@@ -25,10 +25,19 @@ export type TablePlan = {
   readonly existingColumns?: readonly string[];
   /** Whether the target has data already. It is set with `DeclaredTables.asksForData`, if the sink can tell. */
   readonly hasData?: boolean;
-  /** Set for a table of a sync. See `ComparableTarget`. */
-  readonly definition?: Readonly<Record<"isCurrent" | "hasKey" | "isCreated", boolean>>;
+  /** Set for a table of a sync. */
+  readonly definition?: TableDefinition;
   /** Set if `replace` keeps some rows. */
   readonly patch?: TablePatch;
+};
+
+export type TableDefinition = {
+  /** Whether the target exists with the definition that it is to have. */
+  readonly isCurrent: boolean;
+  /** Whether the target has an index on the key of the source, or is to get one. */
+  readonly hasKey: boolean;
+  /** Whether a sink has created the target, so that its types are meant for the source's values. */
+  readonly isCreated: boolean;
 };
 
 /** Only the rows that meet one of the conditions are deleted. `RowReader.whereKeys` writes these. */

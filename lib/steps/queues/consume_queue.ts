@@ -25,5 +25,5 @@ export async function consumeQueue<Client, Receipt>(
   });
   const consumer = new Consumer(queue, link, context, read.signal);
   if (job === undefined) await new NodeConsumption(consumer, read, context).run();
-  else await new JobConsumption(consumer, read, context, job).run();
+  else await new JobConsumption(consumer, read, context).run();
 }

@@ -1,7 +1,7 @@
 import { messageOf, type Millis, NO_BYTES } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { baseNumber } from "../numbering.ts";
-import type { JobContext, PartitionRead, SourceContext } from "../step.ts";
+import type { PartitionRead, SourceContext } from "../step.ts";
 import type { Consumer } from "./consumer.ts";
 import { QUEUE_LIMITS } from "./limits.ts";
 import type { QueueMessage } from "./queue.ts";
@@ -35,7 +35,6 @@ export class JobConsumption<Receipt> {
     private readonly consumer: Consumer<Receipt>,
     private readonly read: PartitionRead,
     private readonly context: SourceContext,
-    private readonly job: JobContext,
   ) {
     const kept = context.keep("last connection", () => ({ last: this as JobConsumption<Receipt> }));
     if (kept.last !== this) this.#takeOver(kept.last);
@@ -58,9 +57,9 @@ export class JobConsumption<Receipt> {
       }
     }
     // Sinks finish their open batches after the source has stopped, and some write only then.
-    const { pipelineId, stageId } = this.context;
-    if (this.job.atEnd === undefined) await this.#end();
-    else this.job.atEnd(pipelineId, stageId, () => this.#end());
+    const { ending } = this.context;
+    if (ending === undefined) await this.#end();
+    else ending.acknowledge = () => this.#end();
   }
 
   /** Returns whether the job has to fetch again. */
@@ -202,7 +201,7 @@ export class JobConsumption<Receipt> {
   }
 
   async #secureFinished(): Promise<boolean> {
-    return await this.job.secureFinished?.(this.context.pipelineId) !== false;
+    return await this.read.progress?.secureFinished?.() !== false;
   }
 
   async #end(): Promise<void> {

@@ -57,19 +57,8 @@ export const APP: Layers = {
       "engine/buffer",
       "engine/catalog",
       "base/memory",
+      "loads",
       "app/migration",
-    ],
-    packages: ["zod"],
-    subfolders: {
-      loads: { purpose: "The lists of loads, by which files and tables continue", folders: [] },
-    },
-    shared: [
-      "dead_letters.ts",
-      "from_start.ts",
-      "job_node.ts",
-      "job_options.ts",
-      "job_plans.ts",
-      "kept_types.ts",
     ],
   }),
   "app/cli": impure({
@@ -96,6 +85,7 @@ export const APP: Layers = {
       "formats",
       "engine",
       "engine/catalog",
+      "loads",
       "api/table",
       "api/grpc",
       "api/operations",

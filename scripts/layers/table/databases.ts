@@ -12,7 +12,7 @@ export const DATABASES: Layers = {
         folders: ["mirror", "formats/files", "steps/capabilities", "steps/options", "steps/plan"],
       },
       tables: {
-        purpose: "The reader of tables: whole, synced, by a list of loads, or by polling",
+        purpose: "Snapshots of tables, their cursors and comparison, and polling",
         folders: ["changes", "mirror", "steps/capabilities", "steps/options", "steps/plan"],
       },
       changes: {

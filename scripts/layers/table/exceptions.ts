@@ -92,7 +92,7 @@ export const ORDINARY_WORDS: readonly string[] = [
 /** Shared files that may contain the name of a step, or a part of it. */
 export const NAMED_STEPS: Readonly<Record<string, string>> = {
   // The name of a folder in existing data directories.
-  "lib/app/jobs/job_keys.ts": "dedupe",
+  "lib/engine/keys/job_keys.ts": "dedupe",
   // The HTTP API has no traits. A test of the catalog ties this suffix to the capability `changes`.
   "lib/api/web/page/pages/pipeline/mirror.tsx": "_changes",
 };

@@ -47,10 +47,6 @@ export const FORMATS: Layers = {
         purpose: "Which files a step may use; opening and appending; standard input",
         folders: ["typing", "zip"],
       },
-      loads: {
-        purpose: "Which files and lines a job has yet to load",
-        folders: ["files", "typing"],
-      },
       objects: {
         purpose: "Sinks that collect records for whole objects or files",
         folders: ["files", "xlsx", "steps/options", "steps/plan"],

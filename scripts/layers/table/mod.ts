@@ -11,6 +11,7 @@ import { CONNECTORS } from "./connectors.ts";
 import { DATABASES } from "./databases.ts";
 import { ENGINE } from "./engine.ts";
 import { FORMATS } from "./formats.ts";
+import { LOADS } from "./loads.ts";
 import { MODEL } from "./model.ts";
 import { STEPS } from "./steps.ts";
 import { TRANSFORMS } from "./transforms.ts";
@@ -26,6 +27,7 @@ export const TOP_FOLDERS: readonly string[] = [
   "transforms",
   "connectors",
   "engine",
+  "loads",
   "api",
   "app",
 ];
@@ -40,6 +42,7 @@ export const LAYERS: Layers = {
   ...TRANSFORMS,
   ...CONNECTORS,
   ...ENGINE,
+  ...LOADS,
   ...API,
   ...APP,
 };

@@ -60,6 +60,10 @@ export const STEPS: Layers = {
         purpose: "What a step can declare beyond the basics",
         folders: ["options", "plan"],
       },
+      journal: {
+        purpose: "The list of loads, as a sink writes it with its rows",
+        folders: ["capabilities"],
+      },
       options: { purpose: "Validation of options, references to secrets", folders: ["plan"] },
       plan: { purpose: "What a job will do, decided before its first row", folders: [] },
       servers: {
@@ -73,9 +77,12 @@ export const STEPS: Layers = {
       "advice.ts",
       "in_slices.ts",
       "job.ts",
+      "loads.ts",
       "login_options.ts",
       "names.ts",
       "numbering.ts",
+      "ranges.ts",
+      "step_errors.ts",
       "source_run.ts",
       "step.ts",
       "time_limit.ts",

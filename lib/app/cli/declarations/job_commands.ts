@@ -101,6 +101,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       "rejects",
       "replay",
       "force",
+      "dry-run",
       "timeout",
       "fail-on",
       "config",

@@ -1,5 +1,5 @@
 /** The lines that say what a job with a list of loads does with each file or table. */
-import type { LoadResult } from "../../../steps/mod.ts";
+import type { LoadResult } from "../../../loads/mod.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 
 /** `areTables`: a cursor does not show whether a table has changed. */
@@ -18,6 +18,6 @@ function describe(load: LoadResult, isTable: boolean): string {
   if (action === "synced") return String(counts);
   if (action === "unchanged" && isTable) return "no new rows";
   const hasRows = rows !== undefined && (rows > 0 || !["unchanged", "failed"].includes(action));
-  const parts = [action, hasRows && formatCount(rows, "row"), dead && `${dead} dead`];
+  const parts = [action, hasRows && formatCount(rows, "row"), dead && `${dead} dead`, !counts && deleted && `deletes ${formatCount(deleted, "old row")}`];
   return parts.filter(Boolean).join(", ") + (counts ? ` (${counts})` : "");
 }

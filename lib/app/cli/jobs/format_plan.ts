@@ -1,7 +1,8 @@
-/** The result of `copy --dry-run`. */
+/** The result of `--dry-run`. */
 import { shortTypeName } from "../../../model/values/mod.ts";
-import type { ColumnPlan, LoadPlan, TablePlan } from "../../../steps/mod.ts";
-import { escapeControlCharacters } from "../output/format.ts";
+import type { SinkPlan } from "../../../loads/mod.ts";
+import type { ColumnPlan, TablePlan } from "../../../steps/mod.ts";
+import { escapeControlCharacters, formatCount } from "../output/format.ts";
 
 export type PlannedColumn = {
   readonly source: string;
@@ -17,6 +18,8 @@ export type PlannedTable = {
   readonly source: string | null;
   readonly name: string;
   readonly action: TablePlan["action"];
+  /** The rows that a replaced table of a database has now. */
+  readonly deleted: number | undefined;
   readonly columns: readonly PlannedColumn[];
 };
 
@@ -27,20 +30,22 @@ const ACTIONS: Readonly<Record<TablePlan["action"], string>> = {
   replace: "replace",
 };
 
-export function plannedTables(plans: readonly LoadPlan[]): PlannedTable[] {
-  return plans.flatMap(({ tables }) => tables).map(({ input, name, action, columns }) => {
+export function plannedTables(plans: readonly SinkPlan[]): PlannedTable[] {
+  const all = plans.flatMap(({ tables, oldRows }) => tables.map((it) => ({ ...it, deleted: oldRows?.get(it.name) })));
+  return all.map(({ input, name, action, deleted, columns }) => {
     const types = new Map(input?.shape.fields.map((it) => [it.name, shortTypeName(it.type)]));
     return {
       source: input?.metadata.get("table") ?? null,
       name: name || "standard output",
       action,
+      deleted,
       columns: columns.map((it) => plannedColumn(it, types.get(it.source) ?? "")),
     };
   });
 }
 
 export function formatPlan(tables: readonly PlannedTable[]): string[] {
-  return tables.flatMap(({ name, action, columns }) => {
+  return tables.flatMap(({ name, action, deleted, columns }) => {
     const rows = columns.map((it) =>
       [it.name, it.type || "no type", describe(it, action)].map(escapeControlCharacters)
     );
@@ -50,7 +55,8 @@ export function formatPlan(tables: readonly PlannedTable[]): string[] {
     const lines = rows.map(([name = "", type = "", remark]) =>
       `  ${name.padEnd(nameWidth)}  ${type.padEnd(typeWidth)}  ${remark}`.trimEnd()
     );
-    return [`${ACTIONS[action]} ${escapeControlCharacters(name)}`, ...lines];
+    const loss = deleted ? `, which deletes ${formatCount(deleted, "row")}` : "";
+    return [`${ACTIONS[action]} ${escapeControlCharacters(name)}${loss}`, ...lines];
   });
 }
 

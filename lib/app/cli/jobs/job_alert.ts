@@ -1,7 +1,7 @@
 import { ALERT_LIMITS, type Problem } from "../../../base/mod.ts";
 import type { Config } from "../../../base/config/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import { AlertReceiver, toAnnounced } from "../../../engine/mod.ts";
+import { AlertReceiver, callReceiver, toAnnounced } from "../../../engine/mod.ts";
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
@@ -32,6 +32,13 @@ export async function postFailure(
       return io.err(`warning: cannot call alerts.url: ${failure.reason}\n`);
     }
   }
+}
+
+/** Calls `alerts.heartbeat_url` after a job has succeeded, so that its receiver notices a night without one. */
+export async function sendHeartbeat(invocation: Invocation, io: Io): Promise<void> {
+  const url = invocation.dryRun || invocation.flagValues.has("print") ? undefined : findSettings(invocation, io)?.heartbeatUrl;
+  const failure = url && await callReceiver(url, undefined, { timers: io.timers });
+  if (failure) io.err(`warning: cannot call alerts.heartbeat_url: ${failure.reason}\n`);
 }
 
 /** The job itself reports invalid settings. */

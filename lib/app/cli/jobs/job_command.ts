@@ -13,7 +13,7 @@ import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
 import { printResult } from "../output/output.ts";
-import { postFailure } from "./job_alert.ts";
+import { postFailure, sendHeartbeat } from "./job_alert.ts";
 import { ProblemReport } from "./problem_report.ts";
 
 type Ending = { readonly exitCode: number; readonly thrown?: unknown };
@@ -35,7 +35,8 @@ export async function runJobCommand(
     if (!(thrown instanceof UsageError)) printFailure(invocation, io, messageOf(thrown), problems);
     ending = { exitCode: thrown instanceof UsageError ? EXIT.usage : EXIT.failure, thrown };
   }
-  if (ending.exitCode !== EXIT.ok) await postFailure(invocation, io, ending.exitCode, problems.all);
+  if (ending.exitCode === EXIT.ok) await sendHeartbeat(invocation, io);
+  else await postFailure(invocation, io, ending.exitCode, problems.all);
   if ("thrown" in ending) throw ending.thrown;
   return ending.exitCode;
 }

@@ -1,7 +1,8 @@
 import { Buffer } from "node:buffer";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { Message, Millis, Problem } from "../../../base/mod.ts";
-import type { JobDeadLetter, JobListener, JobProgress, NamedOptions } from "../../jobs/mod.ts";
+import type { JobDeadLetter, NamedOptions } from "../../../loads/mod.ts";
+import type { JobListener, JobProgress } from "../../jobs/mod.ts";
 import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
 import { conceal } from "../../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";

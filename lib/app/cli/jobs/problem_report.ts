@@ -1,6 +1,6 @@
 import { type Cancel, groupProblems, type Millis, type Problem } from "../../../base/mod.ts";
 import { SHOWN_ADVICE, type StageProblem } from "../../../steps/mod.ts";
-import { formatProblem, type NamedOptions } from "../../jobs/mod.ts";
+import { formatProblem, type NamedOptions } from "../../../loads/mod.ts";
 import type { Io } from "../io.ts";
 import { escapeControlCharacters } from "../output/format.ts";
 import { ProgressLine } from "../output/progress.ts";

@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { tryParseJson } from "../../../base/mod.ts";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
-import type { JobDeadLetter, RejectedRecord } from "../../jobs/mod.ts";
+import type { JobDeadLetter, RejectedRecord } from "../../../loads/mod.ts";
 import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/dead_letter_ids.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import {

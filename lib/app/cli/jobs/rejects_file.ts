@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { tryParseJson } from "../../../base/mod.ts";
-import type { RejectedRecord } from "../../jobs/mod.ts";
+import type { RejectedRecord } from "../../../loads/mod.ts";
 import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
 import { checkReplaceable, explainBusy } from "../../../formats/mod.ts";
 import { CommandError } from "../errors.ts";

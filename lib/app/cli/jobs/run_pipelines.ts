@@ -8,14 +8,14 @@ import {
   findChainConflict,
   findRejectsConflict,
   findReplaceConflict,
-  formatProblem,
-  type JobInput,
+  isStream,
   type JobOptions,
   type JobResult,
-  type Rejects,
+  type PipelineResult,
   runJob,
   standardInputOf,
 } from "../../jobs/mod.ts";
+import { formatProblem, type JobInput, type Rejects } from "../../../loads/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { silentLogger } from "../../../base/telemetry/mod.ts";
 import { fromStageConfig, STAMP_KEY } from "../../../steps/mod.ts";
@@ -68,6 +68,7 @@ export async function runPipelines(
   const files = { tls: config.tls, adminToken: undefined, hasPeers: false };
   const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
   const isDryRun = invocation.flagValues.has("dry-run");
+  if (isDryRun) checkDryRun(specs, invocation);
   const chosenPath = isDryRun ? undefined : lastValue("rejects");
   // The next run does not read the records of dead letters again.
   const rejectsPath = chosenPath ??
@@ -147,10 +148,10 @@ export async function runPipelines(
 }
 
 /** `otherCount` includes the dead letters of earlier runs, which no ledger of this run has. */
-function findDeadLetters({ ledgers }: JobResult, otherCount: number): Problem[] {
+function findDeadLetters({ pipelines }: JobResult, otherCount: number): Problem[] {
   const problemOf = (count: number, pipelineId?: string): Problem =>
     createProblem("dead_letters", { pipelineId, text: formatCount(count, "dead letter") });
-  const own = [...ledgers].flatMap(([id, { dead }]) => dead > 0 ? problemOf(dead, id) : []);
+  const own = pipelines.flatMap(({ id, dead }) => dead > 0 ? problemOf(dead, id) : []);
   return own.length === 0 && otherCount > 0 ? [problemOf(otherCount)] : own;
 }
 
@@ -181,6 +182,17 @@ function hasTransientInput({ stages }: PipelineSpec): boolean {
 
 function printsRecords(spec: PipelineSpec): boolean {
   return sinksOf(spec).some(({ builtin }) => findStep("sink", builtin)?.target?.isStandardOutput);
+}
+
+function checkDryRun(specs: readonly PipelineSpec[], { flagValues }: Invocation): void {
+  if (flagValues.has("replay")) throw new UsageError("--dry-run: cannot be combined with --replay");
+  for (const { id, stages } of specs) {
+    const stream = stages.find(isStream);
+    if (stream === undefined) continue;
+    throw new UsageError(
+      `--dry-run: ${id}/${stream.id} reads a stream, which has no tables to plan; try the steps with \`test\``,
+    );
+  }
 }
 
 function checkRejects(specs: readonly PipelineSpec[], path: string): void {
@@ -278,7 +290,7 @@ function printPlan(
   const tables = plannedTables(plans);
   const last = kind === "finished"
     ? "dry run: nothing was written"
-    : "dry run: the copy would fail";
+    : "dry run: the job would fail";
   const format = () =>
     [...result.syncs ? [] : formatPlan(tables), ...formatLoads(loads, !result.hasFiles), last].join(
       "\n",
@@ -307,33 +319,22 @@ function printOutcome(
   io: Io,
   { problems, canContinue }: RunOptions,
 ): void {
-  const { loads } = result;
-  const waiting = result.ledgers.values().reduce((sum, { waiting }) => sum + waiting, 0);
+  const { loads, pipelines } = result;
+  const waiting = pipelines.reduce((sum, { waiting }) => sum + waiting, 0);
   if (result.kind === "interrupted" || waiting > 0) {
     const next = describeNextRun(specs, invocation, canContinue);
     io.err(`stopped before the end, with ${formatCount(waiting, "record")} waiting; ${next}\n`);
   }
-  const pipelines = Array.from(result.ledgers, ([id, ledger]) => {
-    const repeatedKeys = result.repeatedKeys.get(id);
-    const discarded = result.discarded.get(id) ?? 0;
-    return {
-      id,
-      ...ledger,
-      ...discarded > 0 ? { delivered: ledger.delivered - discarded, discarded } : {},
-      ...repeatedKeys ? { repeatedKeys } : {},
-    };
-  });
   printResult(
     specs.some(printsRecords) ? withoutStdout(io) : io,
     invocation,
     { ...outcomeOf(result, problems), pipelines, ...loads && { loads } },
-    () =>
-      [
-        ...formatLoads(result.hasTables ? loads : []),
-        ...pipelines.map(({ id, accepted, delivered, filtered, dead, waiting, discarded }) =>
-          `${id}: ${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
-          `${waiting} waiting${discarded ? `, ${discarded} discarded` : ""}`
-        ),
-      ].join("\n"),
+    () => [...formatLoads(result.hasTables ? loads : []), ...pipelines.map(formatCounts)].join("\n"),
   );
+}
+
+function formatCounts(counts: PipelineResult): string {
+  const names = ["delivered", "filtered", "dead", "waiting", "discarded", "unconfirmed"] as const;
+  const parts = names.filter((name) => name in counts).map((name) => `${counts[name]} ${name}`);
+  return `${counts.id}: ${counts.accepted} accepted: ${parts.join(", ")}`;
 }

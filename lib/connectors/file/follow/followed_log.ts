@@ -53,14 +53,14 @@ export class FollowedLog {
   }
 
   #report(report: Report): Promise<void> | void {
-    const { known: { partition }, context: { status, mode, pipelineId } } = this.options;
+    const { known: { partition }, context: { status, mode, sinkKey } } = this.options;
     switch (report.kind) {
       case "notice":
         return status.report({ ...report, kind: "vanished", key: `${partition} ${report.key}` });
       case "warning":
         return status.report({ ...report, isEvent: true });
       case "read_again": {
-        const hasKey = mode.job?.hasKey?.(pipelineId);
+        const hasKey = mode.job && Boolean(sinkKey?.().length);
         const decision = { input: this.settings.name, reason: READ_AGAIN.changed, hasKey };
         return reportReadAgain(status, partition, decision);
       }

@@ -46,8 +46,6 @@ export type LoaderOptions = ReadingOptions & {
   readonly isOther: (path: string) => boolean;
   /** Whether the file may stay open while it does not grow. */
   readonly mayStayOpen: () => boolean;
-  /** The number of the last record of an earlier file in the same partition. */
-  readonly after?: bigint | undefined;
   readonly progress: Progress | undefined;
   readonly slots: Semaphore;
   readonly watcher: FileWatcher;
@@ -85,7 +83,7 @@ export class FileLoader {
     const { name, partition, slots, watcher, onPresence } = this.options;
     await this.context.files.resolve(name);
     this.#sequence = largest(
-      from?.sequence ?? this.options.after ?? 0n,
+      from?.sequence ?? 0n,
       this.options.progress?.committed().offset ?? 0n,
     );
     this.#pending = from && decodePending(from);
@@ -261,8 +259,7 @@ export class FileLoader {
     if (resumed !== undefined) return resumed;
     const started = await this.#tryFile(path, (file) => this.#start(file, pendingBase));
     if (started !== undefined && this.#reason !== undefined) {
-      const hasKey = this.context.mode.job?.hasKey?.(this.context.pipelineId);
-      const decision = { input: name, reason: READ_AGAIN[this.#reason], hasKey };
+      const decision = { input: name, reason: READ_AGAIN[this.#reason] };
       if (this.#sequence > 0n) reportReadAgain(this.context.status, partition, decision);
       this.#reason = undefined;
     }

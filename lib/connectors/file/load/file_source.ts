@@ -18,12 +18,10 @@ import { ColumnGuard } from "../../../formats/typing/column_guard.ts";
 import { InputTables } from "../../../formats/typing/input_tables.ts";
 import { hasTyping } from "../../../formats/typing/typing.ts";
 import { findInputFiles } from "./input_files.ts";
-import { readInOrder } from "./read_in_order.ts";
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../../formats/files/standard_input.ts";
 import {
   endsWithInput,
-  ONLY_PARTITION,
   type PartitionRead,
   PermanentError,
   type SourceContext,
@@ -49,8 +47,6 @@ type Shared = {
   hasFewerRuns: boolean;
   /** The pattern, once it has matched a file. */
   matchedPattern: string | undefined;
-  /** The files of a job that reads them one after another, as one partition. */
-  ordered?: readonly string[];
 };
 
 export class FileSource implements SourceStep {
@@ -100,7 +96,6 @@ export class FileSource implements SourceStep {
       if (isFile) await this.#survey([this.#path], signal);
       return this.#partitions ??= [partitionOf(this.#path)];
     }
-    if (this.#shared.ordered !== undefined) return ONLY_PARTITION;
     const matched = await this.#pattern.match();
     if (matched !== this.#matched) {
       if (skipsExisting) await this.#firstRun.onListed(matched);
@@ -109,10 +104,6 @@ export class FileSource implements SourceStep {
       await this.#inputs?.retain(matched);
       await this.#survey(matched, signal);
       await this.#learnColumns(matched);
-    }
-    if (this.#readsInOrder(matched)) {
-      this.#shared.ordered = this.#matched = matched;
-      return ONLY_PARTITION;
     }
     const unfinished = this.#unfinished ??= new Set(
       this.context.positions?.().entries().filter(([, it]) => isUnfinished(it)).map(([number]) =>
@@ -160,16 +151,9 @@ export class FileSource implements SourceStep {
   async run(read: PartitionRead): Promise<void> {
     const { partition, from, push, signal, progress } = read;
     const { options, context } = this;
-    const { ordered } = this.#shared;
     if (partition === MARKER_PARTITION) {
       context.status.setFinished(partition, true);
       return this.#firstRun.mark(read);
-    }
-    if (ordered !== undefined) {
-      return await readInOrder(ordered, read, context, (name, own, after) => {
-        const unread = new UnreadInput(own.partition, undefined, context, undefined);
-        return this.#readPath(name, own, unread, after);
-      });
     }
     const { standardInput } = context.mode.job ?? {};
     if (isStandardInput(this.#path) && standardInput !== undefined) {
@@ -200,19 +184,10 @@ export class FileSource implements SourceStep {
     return this.context.keep("first run", () => new FirstRun(true, this.context));
   }
 
-  /** A job keeps the order of its files if it has to read all for their types, or if the last row of a key wins. */
-  #readsInOrder({ length }: readonly string[]): boolean {
-    const { options: { detectTypes }, context: { mode, pipelineId } } = this;
-    if (mode.kind !== "whole_job" || length === 0) return false;
-    return detectTypes !== undefined || length > FILE_LIMITS.files ||
-      mode.job.hasKey?.(pipelineId) === true;
-  }
-
   async #readPath(
     name: string,
     { partition, from, push, signal, progress, memory }: PartitionRead,
     unread: UnreadInput,
-    after?: bigint,
   ): Promise<void> {
     const { context } = this;
     const isMatch = this.#pattern !== undefined;
@@ -237,7 +212,6 @@ export class FileSource implements SourceStep {
         clock: context.clock,
         ...format,
         ...this.#columns.readOptions,
-        after,
         existing: since === "latest" && !from ? this.#firstRun.findExisting(name) : undefined,
         pathColumns: this.#pathColumns,
         notices: noticesFor(context.status, name),

@@ -1,6 +1,5 @@
 import { type Millis, NO_BYTES, STEP_LIMITS, type Timers } from "../../../base/mod.ts";
 import {
-  type PartitionRead,
   PermanentError,
   type Push,
   type ResumePoint,
@@ -13,9 +12,8 @@ import { noticesFor } from "../../../formats/read_options.ts";
 import { openReader, type ReadOptions } from "../../../formats/record_reader.ts";
 import type { InputStream } from "../../../steps/input_stream.ts";
 import { baseNumber } from "../../../steps/numbering.ts";
-import { hasTyping } from "../../../formats/typing/typing.ts";
 import { SpooledFiles } from "../../../formats/files/spooled_file.ts";
-import { readWholeFiles } from "../../../formats/files/whole_files.ts";
+import { type Listing, type ListingOptions, listWhole } from "../../../formats/files/listing.ts";
 
 export const NAME = "stdin";
 
@@ -32,9 +30,6 @@ export async function readStandardInput(
   const base = baseNumber("bytes", clock.wall(), from);
   let reader: RecordReader | undefined;
   try {
-    // A pause in the input would look like the end of a document.
-    const needsAll = hasTyping(options) || options.items !== undefined;
-    if (needsAll) return await readSpooled(input, options, context, { from, push });
     const timeoutMs = options.multiline?.timeoutMs ?? Infinity;
     let joiningSinceAt: Millis | undefined;
     for (let isDue = false;;) {
@@ -76,7 +71,7 @@ export async function readStandardInput(
 /** After a signal, the last line can be incomplete. */
 function endingOf(
   state: InputStream["state"],
-  { multiline }: ReadOptions,
+  { multiline }: ListingOptions,
   isDue: boolean,
 ): FileEnding {
   if (state === "ended") return "final";
@@ -96,20 +91,14 @@ function staysQuiet(
 }
 
 /** Keeps all of the input in a temporary file. */
-async function readSpooled(
+export async function listStandardInput(
   input: InputStream,
-  options: ReadOptions,
+  options: ListingOptions,
   context: StepContext,
-  read: Pick<PartitionRead, "from" | "push">,
-): Promise<void> {
-  const spool = new SpooledFiles(context.spoolDir);
-  try {
-    const content = await spool.add(partsOf(input));
-    const ending = endingOf(input.state, options, false);
-    await readWholeFiles([{ name: NAME, content }], options, context, read, ending);
-  } finally {
-    spool[Symbol.dispose]();
-  }
+  cleanUp: AsyncDisposableStack,
+): Promise<Listing> {
+  const content = await cleanUp.use(new SpooledFiles(context.spoolDir)).add(partsOf(input));
+  return { files: await listWhole([{ name: NAME, content }]), ending: endingOf(input.state, options, false) };
 }
 
 export async function* partsOf(input: InputStream): AsyncGenerator<Uint8Array> {

@@ -9,7 +9,9 @@ import {
 } from "../../../formats/options/format_options.ts";
 import { checkTyping, TYPING } from "../../../formats/options/typing_options.ts";
 import { SpooledFiles } from "../../../formats/files/spooled_file.ts";
-import { readWholeFiles, requireWholeJob } from "../../../formats/files/whole_files.ts";
+import { type FileOffer, type Listing, listWhole } from "../../../formats/files/listing.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import { requireWholeJob } from "../../../formats/files/whole_files.ts";
 import {
   checkHeaders,
   checkRequestTls,
@@ -21,6 +23,8 @@ import { TRUST_RESPONSE } from "../poll/poll_options.ts";
 import { HTTP_URL } from "../url_template.ts";
 import { fetchFiles } from "./fetch_file.ts";
 import { checkLogin } from "../login.ts";
+
+const NEEDS_JOB = "download reads its file once; run the pipeline with once, or use poll";
 
 const OPTIONS = z.strictObject({
   url: HTTP_URL.meta({ description: "URL of the file" }),
@@ -69,17 +73,22 @@ Redirections are followed. Only the origin of \`url\`, its scheme, host and port
     ...checkTyping(written),
   ],
   input: () => "rereadable",
-  whyJobOnly: () => "download reads its file once; run the pipeline with once, or use poll",
+  loads: () => "spooled",
+  whyJobOnly: () => NEEDS_JOB,
   inspect: (options) => inspectRequestTls(options.url, options),
   create: (options, context) => ({
-    async run(read) {
-      requireWholeJob(context, "download");
-      const { unzip } = await import("../../../formats/files/unzip.ts");
-      using spool = new SpooledFiles(context.spoolDir);
-      const pages = await fetchFiles(options, spool, context, read.signal);
-      const arePages = pages.length > 1;
-      const files = arePages ? pages : await unzip(pages[0]!, options, spool, context, read.signal);
-      await readWholeFiles(files, { ...options, arePages }, context, read);
+    run: () => Promise.reject(new PermanentError(NEEDS_JOB)),
+    offer(signal, cleanUp): Promise<FileOffer> {
+      const list = async (): Promise<Listing> => {
+        requireWholeJob(context, "download");
+        const { unzip } = await import("../../../formats/files/unzip.ts");
+        const spool = cleanUp.use(new SpooledFiles(context.spoolDir));
+        const pages = await fetchFiles(options, spool, context, signal);
+        const arePages = pages.length > 1;
+        const files = arePages ? pages : await unzip(pages[0]!, options, spool, context, signal);
+        return { files: await listWhole(files), arePages };
+      };
+      return Promise.resolve({ kind: "files", context, options, list });
     },
   }),
 });

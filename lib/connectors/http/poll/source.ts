@@ -40,6 +40,7 @@ export const POLL = source({
   items: data
   cursor: { field: next_cursor, parameter: cursor }`,
   shorthand: "url",
+  needsFilledTargets: ({ resume, loadChecks }) => resume !== false && loadChecks !== "none",
   secrets: new RegExp(`${REQUEST_SECRETS.source}|${SECRET_FIELDS.source}`, "i"),
   options: POLL_OPTIONS,
   check: (written) =>
@@ -83,8 +84,6 @@ async function poll(
     body: options.body,
   });
   if (mistake !== undefined) throw new PermanentError(`${mistake.path}: ${mistake.message}`);
-  const continues = read.from !== undefined && options.resume && options.loadChecks !== "none";
-  if (continues) await context.mode.job?.checkTargets?.(context.pipelineId);
   const latest = context.keep<{ run?: PollRun }>("latest run", () => ({}));
   const run = latest.run = new PollRun(options, context, read, latest.run);
   read.progress?.stayWhile?.(() => !run.isResumable);

@@ -14,6 +14,8 @@ export const CONFLICTS: readonly number[] = [1062, SEVERAL_ROWS, 1451, 1452, 158
 /** A column cannot be null, or has no default. */
 export const NO_VALUE: readonly number[] = [1048, 1364];
 export const NO_PARTITION = 1526;
+/** A full disk or table, a lack of memory, a read-only server. */
+const OF_SERVER = [1021, 1037, 1041, 1114, ...READ_ONLY];
 const LOGIN = [1044, 1045, 1049, 1130, 1251, 1698, 1862, 3118, 3159];
 
 /** The number of an error that the server has reported. */
@@ -43,7 +45,7 @@ export function unavailable(error: unknown): StepUnavailableError {
     : "";
   return new (isLasting(error) ? PermanentError : StepUnavailableError)({
     text: `MySQL: ${messageOf(error)}${number > 0 ? ` [${number}]` : ""}${remedy}`,
-    failureKind: number === LOCK_TIMEOUT ? "locked" : undefined,
+    failureKind: number === LOCK_TIMEOUT ? "locked" : OF_SERVER.includes(number) ? "server" : undefined,
   });
 }
 

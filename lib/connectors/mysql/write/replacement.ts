@@ -15,6 +15,7 @@ import type { ServerSettings } from "../../../steps/options/server_settings.ts";
 import { PermanentError, type TableLink, type TablePatch } from "../../../steps/step.ts";
 import { alter, statementOf } from "./alterations.ts";
 import { Client, type Database } from "../connection/database.ts";
+import { errorNumber, unavailable } from "../connection/errors.ts";
 import { setZone } from "../connection/session_settings.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 import { quoteTable } from "../connection/quote.ts";
@@ -52,6 +53,9 @@ type Replaced = {
   readonly alterations: Alteration[];
   readonly patch?: TablePatch | undefined;
 };
+
+/** `doubts` are the tables that can have hidden keys. `renames` and `retired` are parts of statements. */
+type Staged = Readonly<Record<"doubts" | "renames" | "retired", readonly string[]>> & { readonly client: Client };
 
 export class MysqlReplacement implements Replacement<MysqlColumn> {
   readonly #tables = new Map<string, Replaced>();
@@ -119,6 +123,22 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
 
   async commit(): Promise<void> {
     if (this.#tables.size === 0) return;
+    const { client, doubts, renames, retired } = await this.#stage().catch((error: unknown) => {
+      if (error instanceof PermanentError) throw error;
+      const isLost = errorNumber(error) === 0;
+      throw new PermanentError({ ...unavailable(error).data, ...isLost && { failureKind: "no_answer" } });
+    });
+    // The commit can take effect without an answer, and the columns then have values.
+    this.#undoStatements = [];
+    await client.execute("commit");
+    for (const name of doubts) this.proof.onDoubt(describeHiddenKeys(client, name));
+    if (renames.length > 0) await client.execute(`rename table ${renames.join(", ")}`);
+    // The next job removes what stays.
+    if (retired.length > 0) await client.execute(`drop table ${retired}`).catch(() => {});
+  }
+
+  /** Does all but the last statements. After its failure, the tables surely have their old rows. */
+  async #stage(): Promise<Staged> {
     const client = await this.#connect();
     const existing = new Map([...this.#tables].filter(([, it]) => exists(it)));
     const renames: string[] = [];
@@ -143,12 +163,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       for (const it of alterations) await this.#alter(client, name, it);
     }
     await this.#moveRows(client, existing);
-    // The commit can take effect without an answer, and the columns then have values.
-    this.#undoStatements = [];
-    await client.execute("commit");
-    for (const name of doubts) this.proof.onDoubt(describeHiddenKeys(client, name));
-    if (renames.length > 0) await client.execute(`rename table ${renames.join(", ")}`);
-    if (retired.length > 0) await client.execute(`drop table ${retired}`);
+    return { client, doubts, renames, retired };
   }
 
   async close(): Promise<void> {

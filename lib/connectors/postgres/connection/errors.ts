@@ -4,6 +4,9 @@ import { type ErrorCause, TargetError, WriteError } from "../../../steps/write_r
 
 const LOCK_TIMEOUT = "55P03";
 const NO_SUCH_REFERENCE = "42P10";
+const NO_SCHEMA = "3F000";
+/** A full disk, a lack of memory, a read-only server. */
+const OF_SERVER = /^(53[12]00|25006)$/;
 
 /** SQLSTATE of an error that the server has reported. */
 export function sqlState(error: unknown): string | undefined {
@@ -45,10 +48,12 @@ export function unavailable(error: unknown): StepUnavailableError {
     ? "; another session holds a lock on the table or its rows, see pg_locks"
     : state === NO_SUCH_REFERENCE && messageOf(error).includes("ON CONFLICT")
     ? NO_UNIQUE_KEY
+    : state === NO_SCHEMA
+    ? "; a sink creates only tables, so run `create schema` first"
     : "";
   return new (isLastingState(state) ? PermanentError : StepUnavailableError)({
     text: `PostgreSQL: ${messageOf(error)}${state ? ` [${state}]` : ""}${remedy}`,
-    failureKind: state === LOCK_TIMEOUT ? "locked" : undefined,
+    failureKind: state === LOCK_TIMEOUT ? "locked" : OF_SERVER.test(state ?? "") ? "server" : undefined,
   });
 }
 
@@ -66,7 +71,7 @@ export function toWriteError(error: unknown): WriteError | StepUnavailableError 
   if (error instanceof WriteError) return error;
   const cause = causeOf(sqlState(error));
   if (cause === undefined) return unavailable(error);
-  return new WriteError(cause === "record" ? messageOf(error) : unavailable(error).message, cause);
+  return new WriteError(cause === "record" ? messageOf(error) : unavailable(error).data, cause);
 }
 
 /** Undefined if the server serves no write. */

@@ -19,6 +19,7 @@ import type { ServerSettings } from "../../../steps/options/server_settings.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { ChangedKeys } from "./changed_keys.ts";
+import { markTransaction, recoverCommit, rolledBack } from "./commit_outcome.ts";
 import { rounds, valuesOf } from "./column_types.ts";
 import {
   isMisfit,
@@ -185,7 +186,7 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     const tables = new ReplacedTables(!this.options.triggers, proof, syncs);
     return {
       transaction: (_, body) =>
-        held.run(body).catch((error: unknown) => {
+        held.run((session) => writeDeferring(session, tables, body)).catch((error: unknown) => {
           const cause = sqlState(error) === "23503" ? tables.whyCheckedAtOnce : undefined;
           const text = "foreign keys are not checked at the end, so a row cannot come before the " +
             `one that it refers to: ${cause}`;
@@ -206,7 +207,12 @@ export class PostgresConnection implements Connection<PostgresColumn> {
       firesTriggers: () => tables.firesTriggers,
       mutesTriggers: () => tables.isMuted,
       check: () => held.run(({ query }) => tables.check(query)),
-      commit: () => held.commit(),
+      commit: async () => {
+        const mark = await held.run(({ query }) => markTransaction(query)).catch((error: unknown) => {
+          throw rolledBack(error);
+        });
+        await held.commit().catch((error: unknown) => recoverCommit(this.#database, this.context, mark, error));
+      },
       close: () => held.close(),
     };
   }
@@ -214,4 +220,13 @@ export class PostgresConnection implements Connection<PostgresColumn> {
   close(): Promise<void> {
     return this.#database.close();
   }
+}
+
+/** Writes again if a row has come before its parent, and the role can have that key checked at the end. */
+async function writeDeferring<T>(session: PostgresSession, tables: ReplacedTables, body: (session: PostgresSession) => Promise<T>): Promise<T> {
+  if (!tables.mayDefer) return await body(session);
+  return await session.attempt(body).catch(async (error: unknown) => {
+    if (sqlState(error) !== "23503" || !await tables.deferKeys(session.query)) throw error;
+    return await body(session);
+  });
 }

@@ -65,6 +65,18 @@ const LINKS = `${WITH_REPLACED}
   from pg_constraint k join own child on child.id = conrelid join own parent on parent.id = confrelid
   where ${IS_ENFORCED} group by 1, 2`;
 
+const UNDEFERRED = `${WITH_REPLACED}
+  select format('alter table %s alter constraint %I', conrelid::regclass, conname) as statement
+  from pg_constraint k join pg_class c on c.oid = conrelid
+  where ${IS_ENFORCED} and not condeferrable and conparentid = 0 and pg_has_role(relowner, 'usage')
+    and conrelid in (select id from replaced) and confrelid in (select id from replaced) order by 1`;
+
+/** Returns the start of an `alter constraint` for each key between the tables that the role can make deferrable. */
+export async function listUndeferred(query: Query, sqlNames: readonly string[]): Promise<string[]> {
+  const keys = await query<{ readonly statement: string }>(UNDEFERRED, [JSON.stringify(sqlNames)]);
+  return keys.map(({ statement }) => statement);
+}
+
 /** A foreign key without an action only checks. */
 const ACTING_TRIGGERS = `
   select from pg_trigger t left join pg_constraint k on k.oid = tgconstraint

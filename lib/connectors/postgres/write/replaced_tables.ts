@@ -10,6 +10,7 @@ import {
   canCheckForeignKeys,
   checkForeignKeys,
   listReferrers,
+  listUndeferred,
   readLinks,
   refuseReferrers,
 } from "./foreign_keys.ts";
@@ -69,9 +70,13 @@ const NO_COUNTERS =
   "the server does not count deleted rows, so other tables could lose some unnoticed";
 const COUNTERS_REMEDY = "turn track_counts on";
 
+/** Keeps other jobs from the tables. Unlike a lock on a table, it stops no writer and no vacuum. */
+const LOCK_FOR_JOB = `select pg_advisory_xact_lock(hashtext('conveyor replace'), id::int)
+  from (select to_regclass(name)::oid as id from json_array_elements_text($1::json) name order by 1) named`;
+
 /**
  * Rows can come before those that they refer to, and the triggers of one table can fill another that is copied too.
- * So it acts as a replica if the role may, and checks the foreign keys at the end.
+ * So it acts as a replica if the role may, and checks the foreign keys at the end. An owner defers the keys instead.
  */
 export class ReplacedTables {
   readonly #names: string[] = [];
@@ -79,9 +84,13 @@ export class ReplacedTables {
   #unchecked: readonly string[] = [];
   /** From before the first `delete`. */
   #counters: Counters | undefined;
-  /** Whether `hold` has locked the tables of the next `clear`. */
+  /** Whether `hold` has inspected the tables of the next `clear`. */
   #isHeld = false;
+  /** The keys that are deferrable until `check`, each as the start of its `alter constraint`. */
+  readonly #deferred = new Set<string>();
 
+  /** Whether the role could defer a key between the tables. */
+  mayDefer = false;
   /** The triggers of the tables that were cleared last do not fire. */
   isMuted = false;
   /** Whether a trigger or rule of a cleared table fires. */
@@ -127,7 +136,8 @@ export class ReplacedTables {
 
   /** See `Replacement.hold`. */
   async hold(query: Query, names: readonly string[], isDryRun: boolean): Promise<TableLink[]> {
-    await (isDryRun ? this.#mute(query, names, false) : this.#lock(query, names));
+    if (!isDryRun) await query(LOCK_FOR_JOB, [JSON.stringify(names.map(quoteTable))]);
+    await (isDryRun ? this.#mute(query, names, false) : this.#start(query, names));
     this.#isHeld = true;
     const links = [...await readLinks(query, names.map(quoteTable))];
     for (const target of await this.#readNewTargets(query, names)) {
@@ -151,7 +161,8 @@ export class ReplacedTables {
   ): Promise<readonly string[]> {
     const all = [...this.#names, ...names];
     const sqlNames = all.map(quoteTable);
-    const hasHiddenReferrer = !this.#isHeld && await this.#lock(query, names);
+    await this.#lock(query, names);
+    const hasHiddenReferrer = !this.#isHeld && await this.#start(query, names);
     this.#isHeld = false;
     const targets = await this.#readNewTargets(query, names);
     const emptied = targets.filter(({ position }) => !patches.has(all[position] as string));
@@ -172,13 +183,27 @@ export class ReplacedTables {
     }
     this.firesTriggers ||= targets.some((it) => this.isMuted ? it.firesAlways : it.hasRules);
     if (this.isMuted) this.#unchecked = sqlNames;
+    else this.mayDefer = (await listUndeferred(query, sqlNames)).length > 0;
     this.#names.push(...names);
     return targets.flatMap((it) => it.triggered);
   }
 
-  /** Returns as `inspect` does. */
-  async #lock(query: Query, names: readonly string[]): Promise<boolean> {
+  /** Returns whether it has deferred a key. Readers of its table wait from then on, so call it only after a violation. */
+  async deferKeys(query: Query): Promise<boolean> {
+    let hasDeferred = false;
+    for (const alter of await listUndeferred(query, this.#names.map(quoteTable))) {
+      const defer = (): Promise<unknown> => query(`${alter} deferrable initially deferred`);
+      // A table cannot be altered while another key has checks pending, or while a reader holds it.
+      if (!await attempt(query, /^(42501|55006|55P03)$/, defer)) continue;
+      this.#deferred.add(alter);
+      hasDeferred = true;
+    }
+    return hasDeferred;
+  }
+
+  async #lock(query: Query, names: readonly string[]): Promise<void> {
     const sqlNames = [...this.#names, ...names].map(quoteTable);
+    await query(LOCK_FOR_JOB, [JSON.stringify(names.map(quoteTable))]);
     // Readers continue. The rows of another writer, such as a second job, would stay beside the new ones.
     const locked = (await this.#readNewTargets(query, names)).filter(({ mayDelete }) => mayDelete);
     if (locked.length > 0) {
@@ -186,6 +211,10 @@ export class ReplacedTables {
         `lock table ${locked.map((it) => fromOf(it, sqlNames))} in share row exclusive mode`,
       );
     }
+  }
+
+  /** Returns as `inspect` does. */
+  async #start(query: Query, names: readonly string[]): Promise<boolean> {
     const hasHiddenReferrer = await this.inspect(query, names);
     if (this.#names.length === 0) this.#counters = await readCounters(query);
     await this.#mute(query, names, hasHiddenReferrer);
@@ -215,6 +244,7 @@ export class ReplacedTables {
     const sqlNames = this.#names.map(quoteTable);
     // Deferred triggers can still change rows.
     await query("set constraints all immediate");
+    for (const alter of this.#deferred) await query(`${alter} not deferrable`);
     if (this.#unchecked.length > 0) await checkForeignKeys(query, this.#unchecked, this.syncs);
     await this.#checkLosses(query, sqlNames);
     // A sync can leave the rows of a child table alone.
@@ -296,7 +326,7 @@ function fromOf({ isOnly, position }: Target, sqlNames: readonly string[]): stri
 }
 
 function explainChecks(wasTried: boolean, targets: readonly Target[]): string | undefined {
-  if (wasTried) return "the role needs `grant set on parameter session_replication_role`";
+  if (wasTried) return "the role must own the tables, or needs `grant set on parameter session_replication_role`";
   if (!targets.some((it) => it.needsTriggers)) return undefined;
   return "a view, a rule or a deferrable unique key of the replaced tables prevents that";
 }

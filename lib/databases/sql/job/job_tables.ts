@@ -13,7 +13,6 @@ import {
   type DeclaredTables,
   type JobOutput,
   type LoadPlan,
-  loadWritesOf,
   PermanentError,
   type SinkContext,
   startsAfresh,
@@ -58,6 +57,7 @@ export class JobTables<C extends Column> implements JobOutput {
   /** Whether a plan has chosen the tables of the source, and has checked their columns. */
   isPlanned = false;
   repeatedKeyCount = 0;
+  hasCommitted = false;
   readonly #keys: KeyConflicts | undefined;
   /** Counts the rows that are written. */
   readonly proof: ReplaceProof;
@@ -258,6 +258,7 @@ export class JobTables<C extends Column> implements JobOutput {
     await this.replacement?.commit().catch((error: unknown) => {
       throw this.dialect.toTableError(error);
     });
+    this.hasCommitted = true;
     for (const name of this.#written.union(this.#counters)) {
       await this.connection.finishLoad?.(name, this.#counters.get(name));
     }
@@ -430,19 +431,19 @@ export function openJob<C extends Column>(
   options: SqlOptions,
   context: SinkContext,
 ): JobTables<C> | undefined {
-  const { mode, pipelineId, stageId } = context;
+  const { mode, journal, ending } = context;
   // A source of changes opens the sink too, only to read.
   const isInJob = isWhole(options, context) || mode.job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
   // Only a source that reads each row once shows which keys the input repeats.
-  const readsOnce = startsAfresh(mode) || loadWritesOf(context)?.countsKeys === true;
+  const readsOnce = startsAfresh(mode) || journal?.countsKeys === true;
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys
     ? new KeyConflicts(context.spoolDir, options.keepRow !== undefined)
     : undefined;
-  const syncs = options.replace && loadWritesOf(context)?.syncs === true;
+  const syncs = options.replace && journal?.facts.rules.syncs === true;
   const { status } = context;
   const tables = new JobTables(dialect, connect(), options, status, adviceOf(mode), keys, syncs);
-  mode.job?.addOutput?.(pipelineId, stageId, tables);
+  if (ending) ending.output = tables;
   return tables;
 }

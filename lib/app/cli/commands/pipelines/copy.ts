@@ -2,7 +2,7 @@ import { COPY_BATCH_LIMITS, createProblem, FatalError } from "../../../../base/m
 import { formatYaml } from "../../../../api/operations/format_yaml.ts";
 import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
-import { readState, statePathOf } from "../../../jobs/mod.ts";
+import { readState, statePathOf } from "../../../../loads/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { checkIncrement } from "../../copy/increment_rules.ts";
 import { locateOrigin, locateTarget } from "../../copy/locations.ts";

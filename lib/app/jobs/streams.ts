@@ -1,0 +1,75 @@
+/** The sources of a job that offer no files or tables, such as queues and logs. They run as on a node. */
+import { createProblem, messageOf, type Problem } from "../../base/mod.ts";
+import { findStep, offerOf } from "../../engine/catalog/mod.ts";
+import type { SourceManager } from "../../engine/mod.ts";
+import type { Job, Sinks } from "../../loads/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
+import { fromStageConfig } from "../../steps/mod.ts";
+import { checkFilledTargets } from "./emptied_targets.ts";
+import type { Delivery } from "./job_node.ts";
+
+export function isStream(stage: Stage): boolean {
+  return stage.stageType === "source" && offerOf(stage) === undefined;
+}
+
+export class Streams {
+  readonly #refused: Problem[] = [];
+  /** The sources stay here after their stop, for `acknowledge`. */
+  #running: SourceManager["running"] = new Map();
+  #isStarting = false;
+
+  constructor(private readonly job: Job, private readonly delivery: Delivery, private readonly sinks: ReadonlyMap<string, Sinks>) {}
+
+  start(): void {
+    if (this.job.replaysLetters) return;
+    this.#isStarting = true;
+    void this.#start().finally(() => this.#isStarting = false);
+  }
+
+  hasRead(pipelineId: string): boolean {
+    return !this.#isStarting && this.#running.values().every(({ found, hasEnded }) => hasEnded || found.pipelineId !== pipelineId);
+  }
+
+  /** The errors that no retry can mend. The partitions of a source can fail for one reason. */
+  get failures(): Problem[] {
+    const failures = this.#running.values().flatMap(({ found: { pipelineId, stage }, failures }) =>
+      Array.from(new Set(failures), (text) => toFailure(pipelineId, stage, text))
+    );
+    return [...this.#refused, ...failures];
+  }
+
+  /** Call it after the commit of the outputs. Returns the errors. */
+  async acknowledge(): Promise<Problem[]> {
+    const errors: Problem[] = [];
+    await Promise.all(this.#running.values().map(({ found: { pipelineId, stage }, ending }) =>
+      ending.acknowledge?.().catch((error: unknown) => errors.push(toFailure(pipelineId, stage, messageOf(error))))
+    ));
+    return errors;
+  }
+
+  async #start(): Promise<void> {
+    const ids = new Set<string>();
+    for (const sinks of this.sinks.values()) {
+      for (const stage of sinks.spec.stages.filter(isStream)) {
+        try {
+          if (this.#needsFilledTargets(sinks.spec.id, stage)) await checkFilledTargets(sinks);
+          ids.add(stage.selector.serviceName);
+        } catch (error) {
+          this.#refused.push(toFailure(sinks.spec.id, stage, messageOf(error)));
+        }
+      }
+    }
+    if (ids.size > 0 && !this.job.signal.aborted) this.#running = new Map(this.delivery.startSources(ids).running);
+  }
+
+  #needsFilledTargets(pipelineId: string, { builtin, config, selector }: Stage): boolean {
+    const { plane, records } = this.job.node;
+    return findStep("source", builtin)?.needsFilledTargets?.(fromStageConfig(config)) === true &&
+      plane.localState.offsets.get(selector.serviceName) !== undefined &&
+      records.buffer.backlog(pipelineId).ledger.counts.delivered > 0;
+  }
+}
+
+function toFailure(pipelineId: string, { id }: Stage, text: string): Problem {
+  return createProblem("job_failed", { pipelineId, stageId: id, text });
+}

@@ -1,0 +1,35 @@
+/** Collects the problems that keep a job from replacing its targets. */
+
+import { isFault, type Problem } from "../../base/mod.ts";
+import type { PipelineStatsReader } from "../../engine/mod.ts";
+import type { LoadListener } from "./job.ts";
+
+export class Faults {
+  /** Set when the delivery has started. */
+  stats: PipelineStatsReader | undefined;
+  readonly #faults: Problem[] = [];
+  /** Passes everything on to the listener of the job. */
+  readonly listener: LoadListener;
+
+  constructor(listener: LoadListener) {
+    this.listener = {
+      onBlocked: (problem) => listener.onBlocked(problem),
+      onNote: (text, named) => listener.onNote(text, named),
+      onError: (stageId, message) => listener.onError(stageId, message),
+      onDeadLetters: (letters) => listener.onDeadLetters(letters),
+      onWarning: (problem) => {
+        const isKnown = this.#faults.some((it) => it.pipelineId === problem.pipelineId);
+        if (isFault(problem) && !isKnown) this.#faults.push(problem);
+        listener.onWarning(problem);
+      },
+    };
+  }
+
+  /** Returns the first fault of the pipeline, or of the whole job. */
+  find(pipelineId: string): Problem | undefined {
+    // The stages report some problems only at the end of the job, which is too late for a sync.
+    const stages = this.stats?.of(pipelineId).stages ?? [];
+    stages.flatMap(({ problems }) => problems).filter(isFault).forEach(this.listener.onWarning);
+    return this.#faults.find((it) => (it.pipelineId ?? pipelineId) === pipelineId);
+  }
+}
