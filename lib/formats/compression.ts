@@ -115,7 +115,9 @@ export async function* unpackBytes(name: Compression, bytes: Buffer): AsyncGener
 }
 
 function broken(name: Compression, cause: string): FileError {
-  return new BrokenCompressionError(cutMessage(`is not a complete ${name} file (${cause}); copy it again`));
+  return new BrokenCompressionError(
+    cutMessage(`is not a complete ${name} file (${cause}); copy it again`),
+  );
 }
 
 /**

@@ -4,7 +4,8 @@ import { MEMORY_LIMITS, STEP_LIMITS } from "../base/mod.ts";
 import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
 import {
-  ContentError, cutMessage,
+  ContentError,
+  cutMessage,
   type DetectFormat,
   type DoubtfulFooter,
   type Ending,
@@ -180,7 +181,9 @@ export class TextReader implements RecordReader {
       const line = this.#mark.lineBreaks + 1;
       const last = this.#cut(format, fileEnding);
       if (!last.hasErrors || this.options.refusesOpenEnd !== "line") return last;
-      throw new ContentError(cutMessage(`ends within line ${line}; complete the file, or correct that line`));
+      throw new ContentError(
+        cutMessage(`ends within line ${line}; complete the file, or correct that line`),
+      );
     }
     const problem = `line ${this.#mark.lineBreaks + 1} lacks ${this.waitsFor}`;
     throw new ContentError(cutMessage(`${problem}; complete the file, or correct that line`));

@@ -9,10 +9,18 @@ import type { LoadParts } from "./parts.ts";
 import { KEYS_STAMP } from "./sinks/sink_options.ts";
 import { toWarning } from "./sinks/sinks.ts";
 
-export type BatchOrigin = { readonly group: Group; readonly unit: Unit; readonly isolation: Isolation | undefined };
+export type BatchOrigin = {
+  readonly group: Group;
+  readonly unit: Unit;
+  readonly isolation: Isolation | undefined;
+};
 
 /** `first` and `last` are sequence numbers. */
-type OpenBatch = BatchOrigin & { readonly part: LoadPart | undefined; readonly first: bigint; readonly last: bigint };
+type OpenBatch = BatchOrigin & {
+  readonly part: LoadPart | undefined;
+  readonly first: bigint;
+  readonly last: bigint;
+};
 
 export class Deliveries implements LetterOrigin {
   /** The batches that are not booked yet, in their order. */
@@ -48,7 +56,10 @@ export class Deliveries implements LetterOrigin {
   }
 
   /** A replaced table is read whole in every run, so its dead letters need no replay. */
-  stamp({ partition, sequenceNumber, payload }: StepRecord, error: string): ReturnType<LetterOrigin["stamp"]> {
+  stamp(
+    { partition, sequenceNumber, payload }: StepRecord,
+    error: string,
+  ): ReturnType<LetterOrigin["stamp"]> {
     const batch = this.#open.find(({ last }) => partition === 0 && sequenceNumber <= last);
     if (batch?.part === undefined || sequenceNumber < batch.first) return {};
     const { unit, part, group: { writes, lent: { keys = {} } = {} } } = batch;
@@ -71,11 +82,15 @@ export class Deliveries implements LetterOrigin {
 
   get #storage(): Storage {
     const { job, feed, list } = this.parts;
-    return list?.kept.storage ?? (job.dataDir !== undefined && feed.stage.input === "transient" ? "first" : "never");
+    return list?.kept.storage ??
+      (job.dataDir !== undefined && feed.stage.input === "transient" ? "first" : "never");
   }
 
   /** The list passes a dead letter only once that is in its file. */
-  async #book({ unit, isolation, part, last }: OpenBatch, { written, dead, finishedUpTo }: Delivered): Promise<void> {
+  async #book(
+    { unit, isolation, part, last }: OpenBatch,
+    { written, dead, finishedUpTo }: Delivered,
+  ): Promise<void> {
     const { source, report, journal: { progress } } = this.parts;
     if (dead > 0) await this.letters.flush();
     const dropped = [...isolation?.dropped ?? []].filter((it) => it <= last);
@@ -89,7 +104,13 @@ export class Deliveries implements LetterOrigin {
     unit.dead += dead;
     if (isolation?.failure !== undefined && unit.errors.length === 0) {
       const { stageId, error } = isolation.failure;
-      unit.errors.push(toWarning(source.spec.id, { stageId, text: error.message, failureKind: findFailureKind(error) }));
+      unit.errors.push(
+        toWarning(source.spec.id, {
+          stageId,
+          text: error.message,
+          failureKind: findFailureKind(error),
+        }),
+      );
     }
     progress.finishUpTo(Number(finishedUpTo - progress.base));
     this.#open.shift();
@@ -101,7 +122,8 @@ export class Deliveries implements LetterOrigin {
     const start = this.#count;
     this.#count += records.length;
     const base = progress.base + BigInt(start);
-    const positionAt = (index: number): Uint8Array => list?.positionAt(start + index + 1) ?? NO_BYTES;
+    const positionAt = (index: number): Uint8Array =>
+      list?.positionAt(start + index + 1) ?? NO_BYTES;
     if (records instanceof SourceBatch) {
       const numbers = new Float64Array(records.length);
       for (let i = 0; i < numbers.length; i++) numbers[i] = i + 1;

@@ -14,13 +14,27 @@ type Hooks = {
 };
 
 /** Reads what a source offers, as a job without a data directory does. Throws the first error, also that of one file. */
-export function readOffer(source: OpenSource, { plan, onBatch }: Hooks = {}): Promise<SourceRecord[]> {
+export function readOffer(
+  source: OpenSource,
+  { plan, onBatch }: Hooks = {},
+): Promise<SourceRecord[]> {
   const { signal } = new AbortController();
-  const stage = { id: "from", stageType: "source", builtin: "", config: new Map(), routingRules: [] };
+  const stage = {
+    id: "from",
+    stageType: "source",
+    builtin: "",
+    config: new Map(),
+    routingRules: [],
+  };
   const stages = [stage, { ...stage, id: "to", stageType: "sink" }];
   const parts = {
     job: { signal, clock: systemClock, input: { kind: "sources" }, listener: { onError() {} } },
-    source: { spec: { id: "orders", stages, edges: [{ fromStage: "from", toStage: "to" }] }, stage, sinks: [], rules: {} },
+    source: {
+      spec: { id: "orders", stages, edges: [{ fromStage: "from", toStage: "to" }] },
+      stage,
+      sinks: [],
+      rules: {},
+    },
     feed: {},
     journal: { progress: { base: 0n } },
     report: new LoadReport(),

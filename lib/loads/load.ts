@@ -1,5 +1,12 @@
 /** The load of one source in a job. It runs the loop, and runs it again after an outage of the source. */
-import { type Backoff, backoffPause, createProblem, messageOf, type Millis, type Problem } from "../base/mod.ts";
+import {
+  type Backoff,
+  backoffPause,
+  createProblem,
+  messageOf,
+  type Millis,
+  type Problem,
+} from "../base/mod.ts";
 import { sleep } from "../base/wait.ts";
 import type { Feed } from "../engine/mod.ts";
 import { findFailureKind, type Offer } from "../steps/mod.ts";
@@ -74,7 +81,8 @@ export class Load {
   /** Set while the source fails. It counts from the first failure since anything was loaded for good. */
   get blockage(): Blockage | undefined {
     const { blockage, readCount, recoveredAt = 0 } = this.#outage ?? {};
-    const isFailing = readCount === this.#loader.readCount && this.#parts.job.clock.monotonic() < recoveredAt;
+    const isFailing = readCount === this.#loader.readCount &&
+      this.#parts.job.clock.monotonic() < recoveredAt;
     return isFailing && !this.hasEnded ? blockage : undefined;
   }
 
@@ -144,7 +152,11 @@ export class Load {
     const { source: { spec, stage }, job } = this.#parts;
     if (job.signal.aborted) return;
     const cause = { text: messageOf(error), failureKind: findFailureKind(error) };
-    const problem = createProblem("job_failed", { pipelineId: spec.id, stageId: stage.id, ...cause });
+    const problem = createProblem("job_failed", {
+      pipelineId: spec.id,
+      stageId: stage.id,
+      ...cause,
+    });
     if (error instanceof Refusal) this.refusals = error.toProblems();
     else if (job.replaysLetters) this.refusals = [problem];
     else this.failure = problem;

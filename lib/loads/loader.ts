@@ -16,7 +16,11 @@ export class Loader {
   readCount = 0;
   lastingCount = 0;
 
-  constructor(private readonly parts: LoadParts, private readonly deliveries: Deliveries, private readonly faults: Faults) {}
+  constructor(
+    private readonly parts: LoadParts,
+    private readonly deliveries: Deliveries,
+    private readonly faults: Faults,
+  ) {}
 
   /** Throws Refusal, and the errors of the source. */
   async load(input: Input, offer: Offer): Promise<void> {
@@ -66,12 +70,16 @@ export class Loader {
         unit.errors.push(...error.toWarnings());
       });
     let plans = await this.#planTogether(group, work.units).catch(async (error: unknown) => {
-      if (!(error instanceof Refusal) || group.writes === "with_job" || work.units.length === 1) throw error;
+      if (!(error instanceof Refusal) || group.writes === "with_job" || work.units.length === 1) {
+        throw error;
+      }
       for (const unit of work.units) await planAlone(unit);
       work.units = work.units.filter(({ errors }) => errors.length === 0);
       return work.units.length === 0 ? [] : await this.#planTogether(group, work.units);
     });
-    if (job.input.kind === "dry_run") plans = await Array.fromAsync(plans, (it) => sinks.countOldRows(it));
+    if (job.input.kind === "dry_run") {
+      plans = await Array.fromAsync(plans, (it) => sinks.countOldRows(it));
+    }
     report.plans.push(...plans);
     sinks.report(plans);
     return plans;
@@ -82,7 +90,9 @@ export class Loader {
     const { source, sinks, list, report } = this.parts;
     const declared = group.declare(units);
     if (declared === undefined) return [];
-    const plans = list && group.writes !== "sync" ? await list.plan(declared, group) : await sinks.plan(source.stage.id, declared, false);
+    const plans = list && group.writes !== "sync"
+      ? await list.plan(declared, group)
+      : await sinks.plan(source.stage.id, declared, false);
     // A dry run shows a refused plan too.
     const isRefused = plans.some(({ refusals }) => refusals.length > 0);
     if (isRefused && group.writes === "with_job") report.plans.push(...plans);
@@ -104,7 +114,11 @@ export class Loader {
     for await (const batch of unit.read()) {
       if (origin === undefined) {
         if (group.writes !== "with_job" && group.units.length > 1) await this.deliveries.settle();
-        origin = { group, unit, isolation: group.writes === "with_job" ? undefined : this.#isolate() };
+        origin = {
+          group,
+          unit,
+          isolation: group.writes === "with_job" ? undefined : this.#isolate(),
+        };
       }
       await this.deliveries.add(batch, origin);
       this.readCount++;
@@ -118,10 +132,16 @@ export class Loader {
     await this.deliveries.settle();
     sinks.isolate(undefined);
     const isRefused = error instanceof Refusal;
-    const cutShort = signal.aborted ? "stop" : error !== undefined && !isRefused ? "outage" : undefined;
+    const cutShort = signal.aborted
+      ? "stop"
+      : error !== undefined && !isRefused
+      ? "outage"
+      : undefined;
     const fault = isAtomic(group) && hasBegun ? this.faults.find(source.spec.id) : undefined;
     const errors: Warning[] = isRefused ? error.toWarnings() : [];
-    if (fault !== undefined) errors.push({ code: "job_failed", text: `nothing is committed after ${fault.code}` });
+    if (fault !== undefined) {
+      errors.push({ code: "job_failed", text: `nothing is committed after ${fault.code}` });
+    }
     const isClean = error === undefined && units.every((it) => it.errors.length + it.dead === 0);
     const isDue = cutShort !== "stop" && errors.length === 0 && (isClean || !isAtomic(group));
     const commit = await sinks.commit(isDue && hasBegun);

@@ -42,7 +42,10 @@ export class LoadReport {
   }
 
   /** Makes the job end with an error, without stopping it. */
-  addError({ code, text, subject, failureKind }: Warning, place: Pick<Problem, "pipelineId" | "stageId"> = {}): void {
+  addError(
+    { code, text, subject, failureKind }: Warning,
+    place: Pick<Problem, "pipelineId" | "stageId"> = {},
+  ): void {
     this.errors.set(text, createProblem(code, { ...place, subject, failureKind, text }));
   }
 }

@@ -22,7 +22,14 @@ export type {
   InputTable,
   TableRules,
 } from "./plan/facts.ts";
-export type { ColumnPlan, Conversion, LoadPlan, TableDefinition, TablePatch, TablePlan } from "./plan/plan.ts";
+export type {
+  ColumnPlan,
+  Conversion,
+  LoadPlan,
+  TableDefinition,
+  TablePatch,
+  TablePlan,
+} from "./plan/plan.ts";
 export type * from "./source_run.ts";
 export * from "./step_errors.ts";
 export type * from "./step_status.ts";

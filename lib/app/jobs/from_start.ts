@@ -8,7 +8,14 @@ import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import type { JobNode } from "./job_node.ts";
-import { dropWaiting, findListedSource, readState, removeKeptTypes, statePathOf, writeState } from "../../loads/mod.ts";
+import {
+  dropWaiting,
+  findListedSource,
+  readState,
+  removeKeptTypes,
+  statePathOf,
+  writeState,
+} from "../../loads/mod.ts";
 
 /**
  * Has the ids of the pipelines until they are reset. Dropping a record moves the offset past it, so the

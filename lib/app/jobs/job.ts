@@ -2,7 +2,17 @@
 import { createProblem, type Millis, type Problem } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { JobKeys, Origin } from "../../engine/mod.ts";
-import { DeadLetters, type Faults, findLoads, type FoundLoad, isDue, type Job, listJournals, Load, Sinks } from "../../loads/mod.ts";
+import {
+  DeadLetters,
+  type Faults,
+  findLoads,
+  type FoundLoad,
+  isDue,
+  type Job,
+  listJournals,
+  Load,
+  Sinks,
+} from "../../loads/mod.ts";
 import type { Mode, StageProblem } from "../../steps/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { JobErrors } from "./job_errors.ts";
@@ -42,7 +52,12 @@ export class JobRun {
   /** Throws FatalError if the data directory cannot be used. */
   static async run(node: JobNode, parts: JobParts): Promise<JobResult> {
     const reading = new AbortController();
-    const job = { ...parts, node, replaysLetters: parts.replay !== undefined, signal: reading.signal };
+    const job = {
+      ...parts,
+      node,
+      replaysLetters: parts.replay !== undefined,
+      signal: reading.signal,
+    };
     return await new JobRun(node, parts, reading, job, await findLoads(job)).#run();
   }
 
@@ -57,7 +72,12 @@ export class JobRun {
     const { specs, standardInput, records: { buffer } } = node;
     const mode: Mode = {
       kind: dataDir === undefined ? "whole_job" : "continuing_job",
-      job: { standardInput, advice, isReplay: job.replaysLetters, isDryRun: input.kind === "dry_run" },
+      job: {
+        standardInput,
+        advice,
+        isReplay: job.replaysLetters,
+        isDryRun: input.kind === "dry_run",
+      },
     };
     this.#before = new Map(specs.map(({ id }) => [id, buffer.backlog(id).ledger.counts]));
     const errors = this.#errors = new JobErrors(job);
@@ -69,7 +89,9 @@ export class JobRun {
     });
     faults.stats = delivery.stats;
     const letters = this.#letters = new DeadLetters(node, listener, keys);
-    const sinks = this.#sinks = new Map(specs.map((spec) => [spec.id, new Sinks(spec, delivery.steps.get(spec.id)!, job)]));
+    const sinks = this.#sinks = new Map(
+      specs.map((spec) => [spec.id, new Sinks(spec, delivery.steps.get(spec.id)!, job)]),
+    );
     this.#loads = found.map((it) => {
       const { spec, stage } = it.source;
       const feed = delivery.openFeed(spec.id, stage, job.signal);
@@ -134,7 +156,9 @@ export class JobRun {
       await Promise.all(this.#loads.map((it) => it.stop()));
     });
     const { progressError } = node.records;
-    if (progressError !== undefined) listener.onWarning(createProblem("records_sent_again", { text: progressError }));
+    if (progressError !== undefined) {
+      listener.onWarning(createProblem("records_sent_again", { text: progressError }));
+    }
     await this.#storeResults(true);
     return outcome;
   }
@@ -145,7 +169,9 @@ export class JobRun {
     const loads = this.#loads;
     for (let pauseMs = FIRST_CHECK_MS;; pauseMs = Math.min(LAST_CHECK_MS, 1.1 * pauseMs)) {
       // In a replay, a load only checks the targets.
-      if (loads.every((it) => it.hasEnded && it.refusals.length === 0)) await replay?.feed(this.#sinks);
+      if (loads.every((it) => it.hasEnded && it.refusals.length === 0)) {
+        await replay?.feed(this.#sinks);
+      }
       await sleep(timers, pauseMs);
       await this.#storeResults(false);
       const stats = specs.map(({ id }) => this.#delivery.stats.of(id));
@@ -157,20 +183,27 @@ export class JobRun {
       if (signal.aborted) {
         node.standardInput.close();
         // Other sources can be read again.
-        const isDone = replay !== undefined || specs.filter(standardInputOf).every(({ id }) => this.#isDone(id));
+        const isDone = replay !== undefined ||
+          specs.filter(standardInputOf).every(({ id }) => this.#isDone(id));
         if (isDone) return { kind: "interrupted", errors: this.#findFailures() };
       }
-      const hasEnded = (): boolean => specs.every(({ id }) => this.#isDone(id)) && replay?.hasEnded !== false;
+      const hasEnded = (): boolean =>
+        specs.every(({ id }) => this.#isDone(id)) && replay?.hasEnded !== false;
       // The audit can take a source back, also in a run without new records.
       if (hasEnded() && this.#findFatal().length === 0) await this.#delivery.audit();
       const failures = this.#findFailures();
-      if (hasEnded() && this.#findFatal().length === 0) return { kind: failures.length === 0 ? "finished" : "failed", errors: failures };
+      if (hasEnded() && this.#findFatal().length === 0) {
+        return { kind: failures.length === 0 ? "finished" : "failed", errors: failures };
+      }
       const blockages = [
         ...findBlockages(stats),
         ...this.#sinks.values().flatMap((it) => it.blockages.values()),
         ...loads.flatMap((it) => it.blockage ?? []),
       ].filter((it) => !failures.some(({ text }) => text === it.reason));
-      const errors = [...this.#findFatal(), ...await this.#errors.findTimedOut(blockages, this.#sinks)];
+      const errors = [
+        ...this.#findFatal(),
+        ...await this.#errors.findTimedOut(blockages, this.#sinks),
+      ];
       if (errors.length > 0) return { kind: "failed", errors: [...failures, ...errors] };
       this.#errors.reportBlocked(blockages);
     }
@@ -193,7 +226,8 @@ export class JobRun {
   }
 
   #isDone(pipelineId: string): boolean {
-    return this.#hasRead(pipelineId) && this.node.records.buffer.backlog(pipelineId).ledger.waiting === 0;
+    return this.#hasRead(pipelineId) &&
+      this.node.records.buffer.backlog(pipelineId).ledger.waiting === 0;
   }
 
   /** Passes dead letters on, then keeps the keys of the other records that had finished before. */

@@ -30,18 +30,25 @@ export class JobErrors {
     const key = keyOf({ pipelineId, stageId });
     if (kind === "note") listener.onNote(text, { stageId, options });
     if (kind === "error" || kind === "wait") {
-      if (options !== undefined || kind === "error") listener.onError(stageId, { text, cause, options });
+      if (options !== undefined || kind === "error") {
+        listener.onError(stageId, { text, cause, options });
+      }
       this.#failureKinds.set(key, notice.failureKind);
     }
     if (notice.kind === "wait" && notice.isPermanent) {
       this.#permanent.set(key, createProblem("job_failed", { pipelineId, stageId, text }));
     }
     // The statistics are no longer read while the sinks stop and commit.
-    if (notice.kind === "warning" && signal.aborted) listener.onWarning(toProblem(pipelineId, stageId, { ...notice, text }));
+    if (notice.kind === "warning" && signal.aborted) {
+      listener.onWarning(toProblem(pipelineId, stageId, { ...notice, text }));
+    }
   }
 
   /** A table that blocks its sink fails alone. The sink then gets time to show that it works again. */
-  async findTimedOut(blockages: readonly Blockage[], sinks: ReadonlyMap<string, Sinks>): Promise<Problem[]> {
+  async findTimedOut(
+    blockages: readonly Blockage[],
+    sinks: ReadonlyMap<string, Sinks>,
+  ): Promise<Problem[]> {
     const { clock, timeoutMs } = this.job;
     const errors = new Map<string, Problem>();
     for (const blockage of blockages) {
@@ -49,7 +56,9 @@ export class JobErrors {
       const since = Math.max(blockage.since, this.#unblockedAt.get(key) ?? 0);
       if (this.#permanent.has(key) || clock.wall() - since < timeoutMs) continue;
       const problem = describe(blockage, "is blocked for longer than --timeout");
-      if (!await sinks.get(blockage.pipelineId)?.giveUp(blockage, problem.text)) errors.set(key, problem);
+      if (!await sinks.get(blockage.pipelineId)?.giveUp(blockage, problem.text)) {
+        errors.set(key, problem);
+      }
       this.#unblockedAt.set(key, clock.wall() + NOTICE_MS);
     }
     return [...errors.values()];
@@ -57,11 +66,16 @@ export class JobErrors {
 
   reportBlocked(blockages: readonly Blockage[]): void {
     const { clock, listener } = this.job;
-    for (const it of blockages) if (clock.wall() - it.since >= NOTICE_MS) listener.onBlocked(describe(it, "is blocked"));
+    for (const it of blockages) {
+      if (clock.wall() - it.since >= NOTICE_MS) listener.onBlocked(describe(it, "is blocked"));
+    }
   }
 
   withFailureKind(problem: Problem): Problem {
-    return { ...problem, failureKind: problem.failureKind ?? this.#failureKinds.get(keyOf(problem)) };
+    return {
+      ...problem,
+      failureKind: problem.failureKind ?? this.#failureKinds.get(keyOf(problem)),
+    };
   }
 }
 

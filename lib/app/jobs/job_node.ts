@@ -4,7 +4,15 @@ import { FatalError, type Incarnation, nodeId, STOP_GRACE_MS } from "../../base/
 import { randomHex, systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { Config } from "../../base/config/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
-import { Dispatcher, Feed, PipelineStatsReader, RecordRouter, SourceManager, type StepAccess, type StepService } from "../../engine/mod.ts";
+import {
+  Dispatcher,
+  Feed,
+  PipelineStatsReader,
+  RecordRouter,
+  SourceManager,
+  type StepAccess,
+  type StepService,
+} from "../../engine/mod.ts";
 import type { JobStores } from "../../loads/mod.ts";
 import type { CompiledPipeline } from "../../model/manifest/mod.ts";
 import {
@@ -161,8 +169,10 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
         steps,
         stats: new PipelineStatsReader(records, dispatcher),
         held: dispatcher.held,
-        openFeed: (pipelineId, source, signal) => new Feed(pipelineId, source, { ...reading, signal }),
-        startSources: (only) => sources = SourceManager.start({ ...reading, retention, steps, only }),
+        openFeed: (pipelineId, source, signal) =>
+          new Feed(pipelineId, source, { ...reading, signal }),
+        startSources: (only) =>
+          sources = SourceManager.start({ ...reading, retention, steps, only }),
         audit: () => dispatcher.audit(),
       };
     },

@@ -32,12 +32,22 @@ type Output = {
 export class JobOutputs {
   readonly #all: readonly Output[];
 
-  constructor(private readonly pipelines: readonly Sinks[], private readonly listener: LoadListener) {
+  constructor(
+    private readonly pipelines: readonly Sinks[],
+    private readonly listener: LoadListener,
+  ) {
     this.#all = pipelines.flatMap((sinks) =>
       Array.from(sinks.all, ([stageId, sink]): Output => {
         const stage = sinks.spec.stages.find(({ id }) => id === stageId);
         const place = { pipelineId: sinks.spec.id, stageId };
-        return { place, sinks, sink, replaced: stage && replacedBy(stage), pending: [], state: "rolled_back" };
+        return {
+          place,
+          sinks,
+          sink,
+          replaced: stage && replacedBy(stage),
+          pending: [],
+          state: "rolled_back",
+        };
       })
     );
   }
@@ -55,10 +65,13 @@ export class JobOutputs {
     // These outputs are written one by one, so that the error of one sink loses no records of another.
     for (const output of this.#all.filter(isOnlyCopy)) errors.push(...await this.#write([output]));
     if (ending !== "failed" && errors.length === 0) {
-      const isDue = (it: Output): boolean => it.replaced === undefined ? !isOnlyCopy(it) : ending === "succeeded";
+      const isDue = (it: Output): boolean =>
+        it.replaced === undefined ? !isOnlyCopy(it) : ending === "succeeded";
       errors.push(...await this.#write(this.#all.filter(isDue)));
     }
-    if (ending !== "succeeded" || errors.length > 0) this.#warn(CAUSES[ending === "succeeded" ? "failed" : ending]);
+    if (ending !== "succeeded" || errors.length > 0) {
+      this.#warn(CAUSES[ending === "succeeded" ? "failed" : ending]);
+    }
     return errors;
   }
 
@@ -91,7 +104,9 @@ export class JobOutputs {
         return [createProblem("job_failed", { ...place, text: messageOf(error) })];
       }
     }
-    const outputs = due.flatMap((it) => it.sink.own.ending.output ? [[it, it.sink.own.ending.output] as const] : []);
+    const outputs = due.flatMap((it) =>
+      it.sink.own.ending.output ? [[it, it.sink.own.ending.output] as const] : []
+    );
     const { states, failure } = await commitOutputs(new Map(outputs));
     for (const output of due) {
       output.state = states.get(output) ?? (failure ? "rolled_back" : "committed");
@@ -105,7 +120,8 @@ export class JobOutputs {
   /** Returns the sinks of a pipeline that lack their records, or may do so. */
   #findOpen(spec: PipelineSpec): Output[] {
     return this.#all.filter(({ place, sinks, replaced, pending, state }) =>
-      sinks.spec === spec && spec.stages.some(({ id }) => id === place.stageId) && state !== "committed" &&
+      sinks.spec === spec && spec.stages.some(({ id }) => id === place.stageId) &&
+      state !== "committed" &&
       (replaced !== undefined || pending.length > 0)
     );
   }
@@ -116,15 +132,27 @@ export class JobOutputs {
       this.listener.onWarning(createProblem("target_not_written", { ...place, text }));
     for (const { place, replaced, pending: [first, ...others], state } of this.#all) {
       if (state !== "rolled_back") continue;
-      if (replaced !== undefined) warn(place, `${replaced} is not replaced, since the job ${cause}`);
+      if (replaced !== undefined) {
+        warn(place, `${replaced} is not replaced, since the job ${cause}`);
+      }
       if (replaced !== undefined || first === undefined) continue;
       const targets = others.length === 0 ? first : `${first} and ${others.length} more`;
-      const counted = this.stateOf(place.pipelineId) === "committed" ? "count as delivered, but " : "";
-      warn(place, `the records for ${targets} ${counted}are not written, since the job ${CAUSES.failed}`);
+      const counted = this.stateOf(place.pipelineId) === "committed"
+        ? "count as delivered, but "
+        : "";
+      warn(
+        place,
+        `the records for ${targets} ${counted}are not written, since the job ${CAUSES.failed}`,
+      );
     }
     for (const { spec } of this.pipelines) {
-      if (this.stateOf(spec.id) !== "rolled_back" || this.#findOpen(spec).length === countSinks(spec)) continue;
-      warn({ pipelineId: spec.id }, "the records count as discarded, although the other sinks have them");
+      if (
+        this.stateOf(spec.id) !== "rolled_back" || this.#findOpen(spec).length === countSinks(spec)
+      ) continue;
+      warn(
+        { pipelineId: spec.id },
+        "the records count as discarded, although the other sinks have them",
+      );
     }
   }
 }
@@ -136,6 +164,8 @@ function countSinks({ stages }: PipelineSpec): number {
 /** Whether all sinks get the same records. Otherwise it is not known how many of them one sink lacks. */
 function haveSameRecords({ stages, edges }: PipelineSpec): boolean {
   if (stages.some(({ routingRules }) => routingRules.length > 0)) return false;
-  const inputs = edges.filter(({ toStage }) => stages.some((it) => it.id === toStage && it.stageType === "sink"));
+  const inputs = edges.filter(({ toStage }) =>
+    stages.some((it) => it.id === toStage && it.stageType === "sink")
+  );
   return inputs.every((it) => it.condition === undefined && it.fromStage === inputs[0]?.fromStage);
 }

@@ -12,26 +12,37 @@ type Ledgers = ReadonlyMap<string, Ledger>;
 export function judgeLoads(loads: readonly Load[]): Ending | undefined {
   const incomplete = loads.filter(({ report }) => report.errors.size > 0);
   if (incomplete.length === 0) return undefined;
-  return incomplete.every((it) => isListed(it) || it.source.sinks.some(isDatabase)) ? "bad_input" : "failed";
+  return incomplete.every((it) => isListed(it) || it.source.sinks.some(isDatabase))
+    ? "bad_input"
+    : "failed";
 }
 
 /** An input without even a header is more likely a failed download than an empty table. */
 export function findEmptyInputs(loads: readonly Load[], ledgers: Ledgers): Problem[] {
   const text = "the input is empty; to replace the data with no rows, give it a header";
   const empty = loads.filter(({ source: { spec }, report }) =>
-    report.hasNoTables && report.errors.size === 0 && spec.stages.some(replacedBy) && ledgers.get(spec.id)?.accepted === 0
+    report.hasNoTables && report.errors.size === 0 && spec.stages.some(replacedBy) &&
+    ledgers.get(spec.id)?.accepted === 0
   );
   const ids = new Set(empty.map(({ source }) => source.spec.id));
   return Array.from(ids, (pipelineId) => createProblem("job_failed", { pipelineId, text }));
 }
 
 /** A record counts as delivered only if its commit has succeeded. */
-export function countPipelines(ledgers: Ledgers, outputs: JobOutputs, loads: readonly Load[]): PipelineResult[] {
+export function countPipelines(
+  ledgers: Ledgers,
+  outputs: JobOutputs,
+  loads: readonly Load[],
+): PipelineResult[] {
   return Array.from(ledgers, ([id, ledger]) => {
     const reports = loads.flatMap(({ source, report }) => source.spec.id === id ? report : []);
     const state = outputs.stateOf(id);
-    const discarded = state === "rolled_back" ? ledger.delivered : reports.reduce((sum, it) => sum + it.discardedCount, 0);
-    const unconfirmed = state === "unknown" ? ledger.delivered - discarded : reports.reduce((sum, it) => sum + it.unconfirmedCount, 0);
+    const discarded = state === "rolled_back"
+      ? ledger.delivered
+      : reports.reduce((sum, it) => sum + it.discardedCount, 0);
+    const unconfirmed = state === "unknown"
+      ? ledger.delivered - discarded
+      : reports.reduce((sum, it) => sum + it.unconfirmedCount, 0);
     const repeatedKeys = outputs.countRepeatedKeys(id);
     return {
       id,
@@ -44,14 +55,21 @@ export function countPipelines(ledgers: Ledgers, outputs: JobOutputs, loads: rea
   });
 }
 
-export function describeLoads(loads: readonly Load[], isFinished: boolean): Pick<JobResult, "plans" | "loads" | "hasTables" | "hasFiles" | "syncs"> {
+export function describeLoads(
+  loads: readonly Load[],
+  isFinished: boolean,
+): Pick<JobResult, "plans" | "loads" | "hasTables" | "hasFiles" | "syncs"> {
   const listed = loads.filter(isListed);
   // A file has its result before it is read.
   const known = listed.filter(({ source }) => source.reads !== "files" || isFinished);
-  const results = loads.flatMap((load) => [...load.report.results.values()].filter((it) => it.action === "failed" || known.includes(load)));
+  const results = loads.flatMap((load) =>
+    [...load.report.results.values()].filter((it) => it.action === "failed" || known.includes(load))
+  );
   return {
     plans: loads.flatMap(({ report }) => report.plans),
-    loads: known.length + results.length > 0 ? results.sort((a, b) => a.name < b.name ? -1 : 1) : undefined,
+    loads: known.length + results.length > 0
+      ? results.sort((a, b) => a.name < b.name ? -1 : 1)
+      : undefined,
     hasTables: listed.some(({ source }) => source.reads === "tables" || source.rules.syncs),
     hasFiles: listed.some(({ source }) => source.reads === "files"),
     syncs: listed.some(({ source }) => source.rules.syncs),

@@ -41,4 +41,3 @@ export function findReplaceConflict(
   }
   return undefined;
 }
-

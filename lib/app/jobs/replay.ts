@@ -7,7 +7,16 @@ import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";
 import { encodeDeadLetterInfo, RecordSelection } from "../../engine/mod.ts";
 import { identitiesOf } from "../../engine/catalog/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
-import { drop, findEntry, KEYS_STAMP, type ReadRejects, type RejectedRecord, type Sinks, takeWaiting, type Warn } from "../../loads/mod.ts";
+import {
+  drop,
+  findEntry,
+  KEYS_STAMP,
+  type ReadRejects,
+  type RejectedRecord,
+  type Sinks,
+  takeWaiting,
+  type Warn,
+} from "../../loads/mod.ts";
 import type { JobNode } from "./job_node.ts";
 
 /** The limits of one write. */
@@ -76,7 +85,9 @@ export class Replay {
   async endKeys(commits: boolean): Promise<Problem[]> {
     const { errors = [] } = await this.#lent?.sinks.commit(commits) ?? {};
     this.#lent = undefined;
-    this.#errors.push(...errors.map(({ code, text, failureKind }) => createProblem(code, { text, failureKind })));
+    this.#errors.push(
+      ...errors.map(({ code, text, failureKind }) => createProblem(code, { text, failureKind })),
+    );
     return [...this.#errors];
   }
 

@@ -8,7 +8,17 @@ import { findReplayHazard } from "../../engine/catalog/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { JobKeys } from "../../engine/mod.ts";
-import { drainDeadLetters, Faults, findListedSource, findLoadedWarnings, type JobInput, readsKeysAgain, readState, statePathOf, type Warn } from "../../loads/mod.ts";
+import {
+  drainDeadLetters,
+  Faults,
+  findListedSource,
+  findLoadedWarnings,
+  type JobInput,
+  readsKeysAgain,
+  readState,
+  statePathOf,
+  type Warn,
+} from "../../loads/mod.ts";
 import { resetPipelines } from "./from_start.ts";
 import { JobRun } from "./job.ts";
 import {

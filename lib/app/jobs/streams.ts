@@ -18,7 +18,11 @@ export class Streams {
   #running: SourceManager["running"] = new Map();
   #isStarting = false;
 
-  constructor(private readonly job: Job, private readonly delivery: Delivery, private readonly sinks: ReadonlyMap<string, Sinks>) {}
+  constructor(
+    private readonly job: Job,
+    private readonly delivery: Delivery,
+    private readonly sinks: ReadonlyMap<string, Sinks>,
+  ) {}
 
   start(): void {
     if (this.job.replaysLetters) return;
@@ -27,7 +31,10 @@ export class Streams {
   }
 
   hasRead(pipelineId: string): boolean {
-    return !this.#isStarting && this.#running.values().every(({ found, hasEnded }) => hasEnded || found.pipelineId !== pipelineId);
+    return !this.#isStarting &&
+      this.#running.values().every(({ found, hasEnded }) =>
+        hasEnded || found.pipelineId !== pipelineId
+      );
   }
 
   /** The errors that no retry can mend. The partitions of a source can fail for one reason. */
@@ -41,9 +48,13 @@ export class Streams {
   /** Call it after the commit of the outputs. Returns the errors. */
   async acknowledge(): Promise<Problem[]> {
     const errors: Problem[] = [];
-    await Promise.all(this.#running.values().map(({ found: { pipelineId, stage }, ending }) =>
-      ending.acknowledge?.().catch((error: unknown) => errors.push(toFailure(pipelineId, stage, messageOf(error))))
-    ));
+    await Promise.all(
+      this.#running.values().map(({ found: { pipelineId, stage }, ending }) =>
+        ending.acknowledge?.().catch((error: unknown) =>
+          errors.push(toFailure(pipelineId, stage, messageOf(error)))
+        )
+      ),
+    );
     return errors;
   }
 
@@ -59,7 +70,9 @@ export class Streams {
         }
       }
     }
-    if (ids.size > 0 && !this.job.signal.aborted) this.#running = new Map(this.delivery.startSources(ids).running);
+    if (ids.size > 0 && !this.job.signal.aborted) {
+      this.#running = new Map(this.delivery.startSources(ids).running);
+    }
   }
 
   #needsFilledTargets(pipelineId: string, { builtin, config, selector }: Stage): boolean {

@@ -62,7 +62,9 @@ export async function readFiles(
         },
         onBatch(records) {
           result.records.push(...records);
-          result.rows.push(...records.map((it) => short(it.error ?? Buffer.from(it.payload).toString())));
+          result.rows.push(
+            ...records.map((it) => short(it.error ?? Buffer.from(it.payload).toString())),
+          );
         },
       });
     } catch (error) {

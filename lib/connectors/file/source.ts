@@ -65,11 +65,18 @@ export const FILE_SOURCE = source({
   },
 });
 
-function listInput(options: LoadOptions, context: SourceContext, signal: AbortSignal, cleanUp: AsyncDisposableStack): Promise<Listing> {
+function listInput(
+  options: LoadOptions,
+  context: SourceContext,
+  signal: AbortSignal,
+  cleanUp: AsyncDisposableStack,
+): Promise<Listing> {
   const input = isStandardInput(pathOf(options)) ? context.mode.job?.standardInput : undefined;
   if (input) signal.addEventListener("abort", () => input.close());
   if (options.unzip) return listArchives(options, context, signal, cleanUp);
-  return input ? listStandardInput(input, options, context, cleanUp) : listFiles(options, context, signal);
+  return input
+    ? listStandardInput(input, options, context, cleanUp)
+    : listFiles(options, context, signal);
 }
 
 function describeEdit(

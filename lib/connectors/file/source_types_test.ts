@@ -6,6 +6,7 @@ import { systemTimers } from "../../base/system.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { retryWhileBusy } from "../../formats/files/busy_file.ts";
 import { StandardInput } from "../../formats/files/standard_input.ts";
+import { readOffer } from "../../loads/fixtures_test.ts";
 import { readAll, SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { describeShape, readFiles } from "./fixtures_test.ts";
 import { FILE_SOURCE } from "./source.ts";
@@ -192,8 +193,8 @@ Deno.test("a table with more columns than the limit is refused", async () => {
 
 Deno.test("a value that no longer fits after the first pass is a dead letter", async () => {
   const change = (folder: string) =>
-    Deno.writeTextFile(`${folder}/a.csv`, "a,b\n1,2\n01,2\n1.5,2\n");
-  const { rows } = await readFiles({ "a.csv": "a,b\n1,2\n" }, {}, change);
+    Deno.writeTextFile(`${folder}/a.csv`, "a,b\n1,2\n01,2\n1.5,2\n3,4\n");
+  const { rows } = await readFiles({ "a.csv": "a,b\n1,2\n11,2\n111,2\n" }, {}, change);
   assert.equal(rows[0], '{"a":1,"b":2}');
   assert.equal(rows.filter((row) => /column a: .* the file has changed/.test(row)).length, 2);
 });
@@ -236,7 +237,10 @@ Deno.test("standard input is read twice, and recognized by its content", async (
     };
     const job = { standardInput: new StandardInput({ read }, systemTimers) };
     const context = testContext({ mode: { kind: "whole_job", job } });
-    assert.equal((await readAll(FILE_SOURCE, { path: "-", detectTypes: true }, context))[0], first);
+    const [row] = await readOffer(
+      openSource(FILE_SOURCE, { path: "-", detectTypes: true }, context),
+    );
+    assert.equal(new TextDecoder().decode(row?.payload), first);
   }
 });
 

@@ -4,11 +4,15 @@ import { parseTemplate, type Template } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 
-const NO_VARIABLES = "`${…}` reads no environment variable; write the host, or give the whole URL as `{ env: NAME }`";
+const NO_VARIABLES =
+  "`${…}` reads no environment variable; write the host, or give the whole URL as `{ env: NAME }`";
 
 export const HTTP_URL: z.ZodURL = z.url({
   protocol: /^https?$/,
-  error: ({ input }) => String(input).startsWith("${") ? NO_VARIABLES : "must be a URL such as https://example.com/orders",
+  error: ({ input }) =>
+    String(input).startsWith("${")
+      ? NO_VARIABLES
+      : "must be a URL such as https://example.com/orders",
 });
 
 /** Up to the end of the host. */

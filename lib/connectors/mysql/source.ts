@@ -40,5 +40,9 @@ ${URL_DETAILS}`,
   loads: loadsOf,
   inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: (options, context) =>
-    tableSource(options, context, async (run) => (await import("./read_tables.ts")).openDatabase(options, run)),
+    tableSource(
+      options,
+      context,
+      async (run) => (await import("./read_tables.ts")).openDatabase(options, run),
+    ),
 });

@@ -82,7 +82,8 @@ const { readMs, lockedTables, lockWaitMs } = POSTGRES_LIMITS;
 
 /** A conflict with recovery cancels a statement, or ends its session. */
 const CANCELED_BY_STANDBY = /^(40001|40P01|$)/;
-const STANDBY_REMEDY = "the server is a standby, which cancels a read that holds up its recovery; " +
+const STANDBY_REMEDY =
+  "the server is a standby, which cancels a read that holds up its recovery; " +
   "set hot_standby_feedback = on there, or raise max_standby_streaming_delay";
 
 export function openDatabase(options: SourceOptions, run: Reading): TableDatabase {
@@ -95,8 +96,14 @@ export function openDatabase(options: SourceOptions, run: Reading): TableDatabas
     },
     toError(error) {
       const failure = unavailable(error);
-      const isConflict = isStandby && !(failure instanceof PermanentError) && CANCELED_BY_STANDBY.test(sqlState(error) ?? "");
-      return isConflict ? new StepUnavailableError({ ...failure.data, text: `${failure.message}; ${STANDBY_REMEDY}` }) : failure;
+      const isConflict = isStandby && !(failure instanceof PermanentError) &&
+        CANCELED_BY_STANDBY.test(sqlState(error) ?? "");
+      return isConflict
+        ? new StepUnavailableError({
+          ...failure.data,
+          text: `${failure.message}; ${STANDBY_REMEDY}`,
+        })
+        : failure;
     },
   };
 }

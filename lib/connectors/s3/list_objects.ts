@@ -1,7 +1,14 @@
 /** Lists the objects of a job. */
 import { crc32 } from "node:zlib";
 import { FileError } from "../../formats/file_text.ts";
-import { type FileOffer, type ListedFile, type Listing, type ListingOptions, loadedUpTo, newFileLoad } from "../../formats/files/listing.ts";
+import {
+  type FileOffer,
+  type ListedFile,
+  type Listing,
+  type ListingOptions,
+  loadedUpTo,
+  newFileLoad,
+} from "../../formats/files/listing.ts";
 import { hasTyping } from "../../formats/typing/typing.ts";
 import { sortByName } from "../../formats/name_order.ts";
 import type { EarlierProgress, FileLoad } from "../../steps/loads.ts";
@@ -29,16 +36,28 @@ type Access = { bucket: Bucket; signal: AbortSignal };
 /** An empty object with such a name is reported. Markers such as `_SUCCESS` are empty too. */
 const DATA_NAME = /\.(csv|tsv|jsonl?|ndjson)$/i;
 
-export function offerObjects(options: Options, context: SourceContext, signal: AbortSignal, cleanUp: AsyncDisposableStack): FileOffer {
+export function offerObjects(
+  options: Options,
+  context: SourceContext,
+  signal: AbortSignal,
+  cleanUp: AsyncDisposableStack,
+): FileOffer {
   const ended = new AbortController();
-  const current = { bucket: new Bucket(options, context), signal: AbortSignal.any([signal, ended.signal]) };
+  const current = {
+    bucket: new Bucket(options, context),
+    signal: AbortSignal.any([signal, ended.signal]),
+  };
   cleanUp.defer(() => current.bucket.close());
   cleanUp.defer(() => ended.abort());
   const access = Object.assign(context.keep("access", () => ({ ...current })), current);
   return { kind: "files", context, options, list: () => listObjects(options, access, context) };
 }
 
-async function listObjects(options: Options, access: Access, { status, mode }: SourceContext): Promise<Listing> {
+async function listObjects(
+  options: Options,
+  access: Access,
+  { status, mode }: SourceContext,
+): Promise<Listing> {
   const { bucket, prefix, match } = options;
   const fits = keyFilter(prefix, match);
   const tables = new TableGuard(options);
@@ -78,7 +97,10 @@ function toListed(object: Listed, bucket: string, access: Access): ListedFile {
   const { key, etag, size, timeMs } = object;
   const path = `s3://${bucket}/${key}`;
   let next: ObjectFile | undefined;
-  const start = (): ObjectFile => next?.signal === access.signal ? next : next = new ObjectFile(object, access.bucket, access.signal);
+  const start = (): ObjectFile =>
+    next?.signal === access.signal
+      ? next
+      : next = new ObjectFile(object, access.bucket, access.signal);
   return {
     path,
     name: key,

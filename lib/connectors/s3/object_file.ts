@@ -22,7 +22,9 @@ export class ObjectFile implements ReadableFile {
     readonly signal: AbortSignal,
   ) {
     const count = Math.min(object.size, FIRST_BYTES);
-    this.#head = count > 0 ? bucket.read(object, 0, count, signal) : Promise.resolve(Buffer.alloc(0));
+    this.#head = count > 0
+      ? bucket.read(object, 0, count, signal)
+      : Promise.resolve(Buffer.alloc(0));
     this.#head.catch(() => {});
   }
 

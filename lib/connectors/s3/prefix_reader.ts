@@ -13,11 +13,7 @@ import { ColumnGuard } from "../../formats/typing/column_guard.ts";
 import { type InputFile, InputTables } from "../../formats/typing/input_tables.ts";
 import { hasTyping } from "../../formats/typing/typing.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
-import {
-  DecisionError,
-  type PartitionRead,
-  type SourceContext,
-} from "../../steps/step.ts";
+import { DecisionError, type PartitionRead, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
 import {
@@ -228,7 +224,9 @@ export class PrefixReader {
     }
     const queue: ObjectFile[] = [];
     let [room, waitingMs] = [S3_LIMITS.knownObjects - pass.known.size, Infinity];
-    const pages = listed ? [{ objects: listed }] : bucket.list(this.options.prefix, from?.object.key, signal);
+    const pages = listed
+      ? [{ objects: listed }]
+      : bucket.list(this.options.prefix, from?.object.key, signal);
     for await (const { objects } of pages) {
       this.#noteWaiting(pass, objects);
       for (const object of objects) {

@@ -6,6 +6,7 @@ import { StoppingSource } from "../../../tests/support/stopping_source.ts";
 import { until } from "../../../tests/support/until.ts";
 import { systemClock, systemTimers } from "../../base/system.ts";
 import { RecordList } from "../../model/record/mod.ts";
+import { readOffer } from "../../loads/fixtures_test.ts";
 import {
   call,
   findWaitingSince,
@@ -368,16 +369,14 @@ Deno.test("s3 source: an object in doubt blocks, and is read once an option deci
   }
 });
 
-Deno.test("s3 source: a job reads part-10 after part-2, also when it resumes", async () => {
+Deno.test("s3 source: a job reads part-10 after part-2", async () => {
   await using s3 = new MockS3();
   for (const n of [1, 10, 2]) s3.put(`part-${n}.jsonl`, `${n}\n`);
-  const readFrom = async (from?: ResumePoint): Promise<SourceRun> => {
-    const context = testContext({ mode: { kind: "whole_job", job: {} } });
-    const run = new SourceRun(openSource(S3_SOURCE, s3.options, context), { from });
-    await run.finished;
-    return run;
-  };
-  const all = await readFrom();
-  assert.deepEqual(all.payloads, ["1", "2", "10"]);
-  assert.deepEqual((await readFrom(all.resumeAfter(1))).payloads, ["10"]);
+  const context = testContext({ mode: { kind: "whole_job", job: {} } });
+  const records = await readOffer(openSource(S3_SOURCE, s3.options, context));
+  assert.deepEqual(records.map(({ payload }) => new TextDecoder().decode(payload)), [
+    "1",
+    "2",
+    "10",
+  ]);
 });

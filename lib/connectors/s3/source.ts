@@ -112,7 +112,8 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   checkLoop: checkBucketLoop,
   inspect: (options, context) => inspectAccess(options, context),
   create: (options, context) => ({
-    offer: async (signal, cleanUp) => (await import("./list_objects.ts")).offerObjects(options, context, signal, cleanUp),
+    offer: async (signal, cleanUp) =>
+      (await import("./list_objects.ts")).offerObjects(options, context, signal, cleanUp),
     async run(read) {
       const { from, signal, progress } = read;
       const { bucket: name, prefix, follow, interval } = options;

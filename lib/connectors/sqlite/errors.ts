@@ -46,14 +46,20 @@ export function toWriteError(error: unknown): WriteError | StepUnavailableError 
   if (error instanceof WriteError) return error;
   const cause = CAUSES.get(codeOf(error));
   if (cause === undefined) return unavailable(error);
-  return new WriteError(cause === "record" ? (error as Error).message : unavailable(error).data, cause);
+  return new WriteError(
+    cause === "record" ? (error as Error).message : unavailable(error).data,
+    cause,
+  );
 }
 
 export function unavailable(error: unknown): StepUnavailableError {
   if (error instanceof StepUnavailableError) return error;
   const { name, message } = error as Error;
   const Kind = LASTING.test(`${name}: ${message}`) ? PermanentError : StepUnavailableError;
-  return new Kind({ text: `SQLite: ${message}`, failureKind: codeOf(error) === FULL ? "server" : undefined });
+  return new Kind({
+    text: `SQLite: ${message}`,
+    failureKind: codeOf(error) === FULL ? "server" : undefined,
+  });
 }
 
 /** The result code without its extension. In Deno, errors of `exec` have none. */

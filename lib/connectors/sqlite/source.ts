@@ -59,5 +59,9 @@ In a column that the sink has created, long numbers are decimals again, and obje
   input: () => "rereadable",
   loads: loadsOf,
   create: (options, context) =>
-    tableSource(options, context, async (run) => (await import("./read_tables.ts")).openDatabase(options, run)),
+    tableSource(
+      options,
+      context,
+      async (run) => (await import("./read_tables.ts")).openDatabase(options, run),
+    ),
 });

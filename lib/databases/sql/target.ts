@@ -1,10 +1,6 @@
 /** What the writes and the trials of a SQL sink share: its connection, and what it knows of its tables. */
 import { adviceOf } from "../../steps/advice.ts";
-import {
-  PermanentError,
-  type SinkContext,
-  StepUnavailableError,
-} from "../../steps/step.ts";
+import { PermanentError, type SinkContext, StepUnavailableError } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { CheckedCells } from "./write/cells.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";

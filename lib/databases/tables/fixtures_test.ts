@@ -32,7 +32,11 @@ export async function readInJob(
     declared.push(...tables);
     return [];
   };
-  const source = openSource(kind, options, testContext({ ...rest, status, mode: { kind: "whole_job", job: {} } }));
+  const source = openSource(
+    kind,
+    options,
+    testContext({ ...rest, status, mode: { kind: "whole_job", job: {} } }),
+  );
   let waited: Promise<unknown> | undefined;
   const onPush = async (): Promise<void> => void await (waited ??= meanwhile?.());
   const runStream = async () => {
@@ -41,7 +45,9 @@ export async function readInJob(
     if (run.error !== undefined) throw run.error;
     return run.records;
   };
-  const records = kind.changes ? await runStream() : await readOffer(source, { plan, onBatch: onPush });
+  const records = kind.changes
+    ? await runStream()
+    : await readOffer(source, { plan, onBatch: onPush });
   const names = declared.map(({ metadata }) =>
     `${metadata.get("schema")}.${metadata.get("table")}`
   );

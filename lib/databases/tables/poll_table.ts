@@ -22,7 +22,13 @@ import {
   type TableRules,
 } from "./snapshot.ts";
 import { toEntry, toSeen } from "./stored_entry.ts";
-import { describeTable, findChange, inspectRows, refuseRepeated, type TableFacts } from "./table_change.ts";
+import {
+  describeTable,
+  findChange,
+  inspectRows,
+  refuseRepeated,
+  type TableFacts,
+} from "./table_change.ts";
 import { metadataOf } from "./table_rows.ts";
 import { chooseMethod, tickOf } from "./table_rules.ts";
 

@@ -1,6 +1,11 @@
 /** Compares a table of a snapshot with its target, and says what a sync must write. */
 import type { Shape } from "../../model/record/mod.ts";
-import type { CopiedTable, Key, RowReader, TargetLayout } from "../../steps/capabilities/mirror_ports.ts";
+import type {
+  CopiedTable,
+  Key,
+  RowReader,
+  TargetLayout,
+} from "../../steps/capabilities/mirror_ports.ts";
 import type { TableDefinition, TablePatch } from "../../steps/plan/plan.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { ComparedTable, pairUp } from "../mirror/compared_table.ts";
@@ -55,12 +60,17 @@ export class TableComparison {
   ) {}
 
   /** Throws PermanentError if the tables cannot be compared. */
-  async findDifference(maxKeys: number, compareStepped?: () => Promise<SteppedRows | undefined>): Promise<Difference> {
+  async findDifference(
+    maxKeys: number,
+    compareStepped?: () => Promise<SteppedRows | undefined>,
+  ): Promise<Difference> {
     const { source: { reader }, target } = this;
     const compared = target.isCurrent ? await this.#pairUp() : undefined;
     if (compared === undefined) return UNKNOWN;
     if (compared.own.key.length === 0) {
-      return !compareStepped && await isEqualAsWhole(reader, compared) ? { kind: "equal" } : UNKNOWN;
+      return !compareStepped && await isEqualAsWhole(reader, compared)
+        ? { kind: "equal" }
+        : UNKNOWN;
     }
     let found = await new RowComparison(reader, compared).findDiffering(maxKeys);
     if (found && compareStepped) found = addStepped(found, await compareStepped());
@@ -167,7 +177,10 @@ export class TableComparison {
 }
 
 /** Returns undefined unless both comparisons have found the same rows in the target. */
-function addStepped(found: DifferingRows, stepped: SteppedRows | undefined): DifferingRows | undefined {
+function addStepped(
+  found: DifferingRows,
+  stepped: SteppedRows | undefined,
+): DifferingRows | undefined {
   const { read, removed, changedCount, keptCount } = found;
   if (stepped?.foundCount !== keptCount + changedCount) return undefined;
   const known = new Set(removed);

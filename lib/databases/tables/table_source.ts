@@ -2,7 +2,13 @@
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { adviceOf } from "../../steps/advice.ts";
 import type { LoadRules } from "../../steps/loads.ts";
-import { type Mode, PermanentError, type SourceContext, type SourceMethods, type SourceStep } from "../../steps/step.ts";
+import {
+  type Mode,
+  PermanentError,
+  type SourceContext,
+  type SourceMethods,
+  type SourceStep,
+} from "../../steps/step.ts";
 import { type TableOptions, whyNotPolled } from "./options.ts";
 import type { Reading, TableDatabase, TableRules } from "./snapshot.ts";
 
@@ -44,10 +50,17 @@ export function tableSource(
       const { TablePoll } = await import("./poll_table.ts");
       const rules = rulesOf(options, context.mode);
       await new TablePoll(database, rules, options.interval ?? 0, { ...read, context }).poll()
-        .catch((error: unknown) => Promise.reject(signal.aborted ? error : database.toError(error)));
+        .catch((error: unknown) =>
+          Promise.reject(signal.aborted ? error : database.toError(error))
+        );
     },
     async offer(signal): Promise<TableOffer> {
-      return { kind: "tables", context, options, database: await openDatabase({ context, signal }) };
+      return {
+        kind: "tables",
+        context,
+        options,
+        database: await openDatabase({ context, signal }),
+      };
     },
   };
 }

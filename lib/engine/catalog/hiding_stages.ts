@@ -1,6 +1,11 @@
 /** The stages of a pipeline that hide data, and their places among the others. */
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { type ConfiguredStep, type HiddenNames, type SourceKind, writtenOptions } from "../../steps/mod.ts";
+import {
+  type ConfiguredStep,
+  type HiddenNames,
+  type SourceKind,
+  writtenOptions,
+} from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 
 export type HidingStage = {

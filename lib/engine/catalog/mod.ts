@@ -21,7 +21,14 @@ export { findWay, reshapeOf, skipsTable, traceTables } from "./trace_tables.ts";
 export { conceal, concealNotice } from "./conceal.ts";
 export { findExposures, hidesAny } from "./exposures.ts";
 export { describeLost, findLostInTables, listNeededFields, nameInSink } from "./lost_fields.ts";
-export { hidingFrom, hidingStagesOf, type OfferKind, offerOf, readsTables, showsDeadLetters } from "./hiding_stages.ts";
+export {
+  hidingFrom,
+  hidingStagesOf,
+  type OfferKind,
+  offerOf,
+  readsTables,
+  showsDeadLetters,
+} from "./hiding_stages.ts";
 export { type Inspection, inspectPipeline } from "./inspect_pipeline.ts";
 export { MaskedColumns } from "./masked_columns.ts";
 export { findReplayHazard } from "./replay_hazard.ts";

@@ -48,7 +48,11 @@ import {
 /** Runs `task` with the current step. The caller has checked that its kind declares the methods that `task` calls. */
 type Use<Methods> = { use<R>(task: (step: Methods) => Promise<R>): Promise<R> };
 
-export type OpenStep = Required<Omit<PassStep, "retire">> & TargetMethods & Use<SinkMethods> & Pick<SinkMethods, "withReplica">;
+export type OpenStep =
+  & Required<Omit<PassStep, "retire">>
+  & TargetMethods
+  & Use<SinkMethods>
+  & Pick<SinkMethods, "withReplica">;
 export type OpenSource = Required<SourceStep> & Use<SourceMethods> & {
   /** Removes the values of references from the errors of records. `run` does so by itself. */
   redact(records: SourceRecords): SourceRecords;

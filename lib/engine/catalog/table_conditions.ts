@@ -8,7 +8,10 @@ const NAME = /\brecord\.metadata\.(table|schema)\b/g;
 const OTHER_INPUT = /\b(record|now|uuid)\b/;
 
 /** Returns undefined if the result can differ between the rows of the table. */
-export function decideByTable(condition: Condition | undefined, metadata: ReadonlyMap<string, string>): boolean | undefined {
+export function decideByTable(
+  condition: Condition | undefined,
+  metadata: ReadonlyMap<string, string>,
+): boolean | undefined {
   if (condition === undefined) return true;
   if (condition.type !== "expression" || !metadata.has("table")) return undefined;
   if (OTHER_INPUT.test(condition.expression.replace(NAME, ""))) return undefined;

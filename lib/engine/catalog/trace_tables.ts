@@ -22,7 +22,9 @@ export function reshapeOf(
 export function skipsTable(stage: Stage, metadata: Metadata): boolean {
   const kind = stage.stageType === "transform" ? findStep("transform", stage.builtin) : undefined;
   const expression = kind?.rows?.passesIf?.(stage.config);
-  if (expression !== undefined) return decideByTable({ type: "expression", expression }, metadata) === true;
+  if (expression !== undefined) {
+    return decideByTable({ type: "expression", expression }, metadata) === true;
+  }
   return kind?.rows?.skips?.(optionsOf(kind, stage), metadata) === true;
 }
 
@@ -52,18 +54,28 @@ export function traceTables(
     for (const [id, some] of taken.length === 0 ? [] : traceTables(spec, toStage, taken)) {
       // Branches can meet again. The tables keep their order.
       const all = new Map([...found.get(id) ?? [], ...some].map((it) => [it.metadata, it]));
-      found.set(id, found.has(id) ? tables.flatMap(({ metadata }) => all.get(metadata) ?? []) : some);
+      found.set(
+        id,
+        found.has(id) ? tables.flatMap(({ metadata }) => all.get(metadata) ?? []) : some,
+      );
     }
   }
   return found;
 }
 
 /** Returns the stages that all rows of a table pass, up to their only sink; undefined if they can take several ways. */
-export function findWay(spec: PipelineSpec, stageId: string, metadata: Metadata): Stage[] | undefined {
+export function findWay(
+  spec: PipelineSpec,
+  stageId: string,
+  metadata: Metadata,
+): Stage[] | undefined {
   const stage = spec.stages.find(({ id }) => id === stageId) as Stage;
   if (stage.stageType === "sink") return [stage];
-  const [edge, other] = spec.edges.filter(({ fromStage, condition }) => fromStage === stageId && decideByTable(condition, metadata) !== false);
-  const isOnly = edge && !other && decideByTable(edge.condition, metadata) && stage.routingRules.length === 0;
+  const [edge, other] = spec.edges.filter(({ fromStage, condition }) =>
+    fromStage === stageId && decideByTable(condition, metadata) !== false
+  );
+  const isOnly = edge && !other && decideByTable(edge.condition, metadata) &&
+    stage.routingRules.length === 0;
   const rest = isOnly ? findWay(spec, edge.toStage, metadata) : undefined;
   return rest && [stage, ...rest];
 }

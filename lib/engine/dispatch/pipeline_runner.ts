@@ -152,7 +152,9 @@ export class PipelineRunner implements PipelinePorts {
 
   /** Returns the built-in transforms and sinks, also the `dlq`, by the ids of their stages. */
   listSteps(): Map<string, StepService> {
-    return new Map(this.#pools.values().flatMap(({ stage, step }) => step ? [[stage.id, step] as const] : []));
+    return new Map(
+      this.#pools.values().flatMap(({ stage, step }) => step ? [[stage.id, step] as const] : []),
+    );
   }
 
   /** Undefined unless the stage has a built-in step. */

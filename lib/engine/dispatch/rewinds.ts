@@ -8,7 +8,8 @@ import type { ResumePoint, SourcePartition } from "../../steps/mod.ts";
 import {
   findBuiltInSource,
   findStep,
-  inputOf, offerOf,
+  inputOf,
+  offerOf,
   openPosition,
   sealPosition,
 } from "../catalog/mod.ts";

@@ -12,7 +12,8 @@ import { saveFile } from "../../cluster/storage/mod.ts";
 
 const FORMAT = 1;
 const HEAD = Buffer.from(`conveyor dedupe keys ${FORMAT}\n`);
-const [BLOCK_HEAD_BYTES, ENTRY_BYTES] = [8, KEY_BYTES + 8];
+const BLOCK_HEAD_BYTES = 8;
+const ENTRY_BYTES = KEY_BYTES + 8;
 const BLOCK_ENTRIES = 4_096;
 
 export function encodeEntry(key: Uint8Array, seenAt: Millis): Buffer {
@@ -30,7 +31,9 @@ export class KeyFile {
    * Throws PermanentError for a newer format.
    */
   async load(sinceMs: Millis, take: (key: Uint8Array, seenAt: Millis) => void): Promise<boolean> {
-    let [liveCount, expiredCount, isIntact] = [0, 0, true];
+    let liveCount = 0;
+    let expiredCount = 0;
+    let isIntact = true;
     for await (const entries of this.#read(() => isIntact = false)) {
       for (const entry of entries) {
         if (timeOf(entry) <= sinceMs) expiredCount++;

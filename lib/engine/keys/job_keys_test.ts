@@ -9,7 +9,8 @@ const keyOf = (number: number) => new Uint8Array(KEY_BYTES).fill(number);
 
 async function open(folder: string, { sinceMs = 0, key = "record.json.id", id = "dedupe" } = {}) {
   const stages = [{ id, builtin: "dedupe", config: new Map([["key", key]]) }];
-  const [warnings, loaded]: [string[], number[]] = [[], []];
+  const warnings: string[] = [];
+  const loaded: number[] = [];
   const spec = { id: "p", stages } as unknown as PipelineSpec;
   const keys = await JobKeys.open(folder, [spec], ({ text }) => warnings.push(text));
   // No run of these tests is killed.

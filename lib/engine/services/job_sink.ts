@@ -1,7 +1,15 @@
 /** The sink of a stage in a job. The job can give it other options, and can keep its errors from the pipeline. */
 import { messageOf } from "../../base/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
-import { DONE, type JobEnding, type JobOutput, PermanentError, type StepResult, StepUnavailableError, type Written } from "../../steps/mod.ts";
+import {
+  DONE,
+  type JobEnding,
+  type JobOutput,
+  PermanentError,
+  type StepResult,
+  StepUnavailableError,
+  type Written,
+} from "../../steps/mod.ts";
 import type { OpenStep } from "../catalog/mod.ts";
 
 /** The sinks of a pipeline share it. After a permanent error of one, all drop their records, which count as delivered. */
@@ -24,7 +32,10 @@ export class JobSink {
   /** Aborted with the error of a table that has been blocked for too long. */
   #blocked = new AbortController();
 
-  constructor(private readonly stageId: string, private readonly open: (ending: JobEnding, options?: Written) => OpenStep) {
+  constructor(
+    private readonly stageId: string,
+    private readonly open: (ending: JobEnding, options?: Written) => OpenStep,
+  ) {
     const ending = {};
     this.own = { step: open(ending), ending };
   }
@@ -58,7 +69,10 @@ export class JobSink {
     this.#blocked.abort(new PermanentError(reason));
   }
 
-  async run<T>(signal: AbortSignal, task: (step: OpenStep, signal: AbortSignal) => Promise<T>): Promise<T> {
+  async run<T>(
+    signal: AbortSignal,
+    task: (step: OpenStep, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     const blocked = this.#blocked.signal;
     try {
       blocked.throwIfAborted();
@@ -74,7 +88,8 @@ export class JobSink {
 
   async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const { isolation, stageId } = this;
-    const call = (): Promise<readonly StepResult[]> => this.run(signal, (step, either) => step.call(records, either));
+    const call = (): Promise<readonly StepResult[]> =>
+      this.run(signal, (step, either) => step.call(records, either));
     if (isolation === undefined) return await call();
     let results: PermanentError["results"] = [];
     try {

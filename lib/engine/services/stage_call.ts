@@ -1,11 +1,7 @@
 import { type Clock, messageOf, NO_BYTES } from "../../base/mod.ts";
 import type { CallFailure, CallKind, CallOutcome, Deferral } from "../dispatch/core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
-import {
-  findFailureKind,
-  type StepResult,
-  StepUnavailableError,
-} from "../../steps/mod.ts";
+import { findFailureKind, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
 import type { InFlightRecords } from "./in_flight_records.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import type { StageService, StageServices } from "./stage_service.ts";

@@ -16,9 +16,9 @@ import {
   findFailureKind,
   fromStageConfig,
   type HostContext,
+  type JoinPass,
   type LoadJournal,
   type Mode,
-  type JoinPass,
   type Notice,
   PermanentError,
   StageNotices,
@@ -125,7 +125,15 @@ export class StepService implements StageService {
     if (kind?.role === "sink" && access.mode.job !== undefined) {
       // A sink that is opened again writes only a part of the input.
       const part: Mode = { kind: "continuing_job", job: access.mode.job };
-      const sink = this.sink = new JobSink(stage.id, (ending, other) => openStep(kind, other ?? written, { ...context, ending, mode: other ? part : access.mode }));
+      const sink = this.sink = new JobSink(
+        stage.id,
+        (ending, other) =>
+          openStep(kind, other ?? written, {
+            ...context,
+            ending,
+            mode: other ? part : access.mode,
+          }),
+      );
       this.#step = {
         ...sink.own.step,
         call: (records, signal) => sink.call(records, signal),
@@ -211,7 +219,12 @@ export class StepService implements StageService {
       if (error instanceof PermanentError) {
         const { access, pipelineId } = this.options;
         const cause = { text: error.message, failureKind: findFailureKind(error) };
-        access.onNotice?.(pipelineId, this.stage.id, { kind: "wait", key: "call", isPermanent: true, ...cause });
+        access.onNotice?.(pipelineId, this.stage.id, {
+          kind: "wait",
+          key: "call",
+          isPermanent: true,
+          ...cause,
+        });
       }
       throw error;
     } finally {

@@ -46,7 +46,11 @@ export class Feed {
   #idle: PromiseWithResolvers<void> | undefined;
   #isClosed = false;
 
-  constructor(private readonly pipelineId: string, private readonly source: Stage, private readonly options: FeedOptions) {
+  constructor(
+    private readonly pipelineId: string,
+    private readonly source: Stage,
+    private readonly options: FeedOptions,
+  ) {
     const { records, signal } = options;
     this.#kind = findStep("source", source.builtin) as SourceKind;
     const signals = { reading: signal, reporting: signal };
@@ -110,7 +114,9 @@ export class Feed {
   findLastStored(): bigint {
     const { buffer } = this.options.records;
     const own = buffer.findPartition(this.source.selector.serviceName, 0);
-    const unstored = buffer.provisional.entries().find(({ partition, run }) => partition === own && !run.isStored);
+    const unstored = buffer.provisional.entries().find(({ partition, run }) =>
+      partition === own && !run.isStored
+    );
     return (unstored?.run.first ?? own?.nextNumber ?? 0n) - 1n;
   }
 

@@ -2,8 +2,25 @@
 import { type Clock, ConveyorError, type Rng, type Timers } from "../../base/mod.ts";
 import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { fromStageConfig, type InputKind, type JobEnding, PermanentError, restartRemedy, type SourceContext, type SourceKind, StageNotices, writtenOptions } from "../../steps/mod.ts";
-import { findSinkKey, openPosition, type OpenSource, openSource, sealPosition, stateFor } from "../catalog/mod.ts";
+import {
+  fromStageConfig,
+  type InputKind,
+  type JobEnding,
+  PermanentError,
+  restartRemedy,
+  type SourceContext,
+  type SourceKind,
+  StageNotices,
+  writtenOptions,
+} from "../../steps/mod.ts";
+import {
+  findSinkKey,
+  openPosition,
+  type OpenSource,
+  openSource,
+  sealPosition,
+  stateFor,
+} from "../catalog/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { SourceGuard } from "./source_guard.ts";
@@ -48,7 +65,13 @@ export function openStage(
   const { stepAccess, plane, records, clock, timers, rng } = options;
   const logger = rateLimited(options.logger, { clock, intervalMs: LOG_INTERVAL_MS });
   const sourceId = stage.selector.serviceName;
-  const origin = { plane, logger: options.logger, pipelineId, stageId: stage.id, signal: reporting };
+  const origin = {
+    plane,
+    logger: options.logger,
+    pipelineId,
+    stageId: stage.id,
+    signal: reporting,
+  };
   const status = new StageNotices(clock, {
     onWarning: (text) => options.logger.warn(text, { source: sourceId }),
     onLoss: () => stepAccess.onLoss?.(pipelineId),
@@ -93,5 +116,6 @@ export function openStage(
 
 /** Whether no retry can help a job. It does not wait for a file as it does for a server. */
 export function isFinal(kind: SourceKind, error: unknown): boolean {
-  return error instanceof PermanentError || (kind.files?.isLocal === true && !(error instanceof ConveyorError));
+  return error instanceof PermanentError ||
+    (kind.files?.isLocal === true && !(error instanceof ConveyorError));
 }

@@ -11,7 +11,15 @@ import {
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { findStep, openPosition, type OpenSource, readsQueue } from "../catalog/mod.ts";
-import { endsWithInput, findFailureKind, type JobEnding, ONLY_PARTITION, type SourceKind, type StageNotices, type Storage } from "../../steps/mod.ts";
+import {
+  endsWithInput,
+  findFailureKind,
+  type JobEnding,
+  ONLY_PARTITION,
+  type SourceKind,
+  type StageNotices,
+  type Storage,
+} from "../../steps/mod.ts";
 import { internalSourceOf, type SourcePosition } from "../../cluster/state/mod.ts";
 import type { StepAccess, StepService } from "../services/step_service.ts";
 import { isFinal, openStage } from "./open_stage.ts";
@@ -106,7 +114,10 @@ export class RunningSource {
     const isJob = mode.job !== undefined;
     this.#listener = options.listener;
     const sourceId = stage.selector.serviceName;
-    const signals = { reading: this.#abort.signal, reporting: (this.drains ? this.#ended : this.#abort).signal };
+    const signals = {
+      reading: this.#abort.signal,
+      reporting: (this.drains ? this.#ended : this.#abort).signal,
+    };
     const opened = openStage(found, kind, options, signals, {
       positions: () => this.#findPositions(),
       sequenceOf: (partition) => this.#findPosition(partition)?.sequence,

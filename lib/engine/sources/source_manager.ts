@@ -75,7 +75,10 @@ export class SourceManager {
   }
 
   /** The sources that run, by source id. */
-  get running(): ReadonlyMap<string, Pick<RunningSource, "found" | "hasEnded" | "failures" | "ending">> {
+  get running(): ReadonlyMap<
+    string,
+    Pick<RunningSource, "found" | "hasEnded" | "failures" | "ending">
+  > {
     return this.#sources;
   }
 

@@ -49,7 +49,10 @@ const FRAGMENT =
 export function refuseMarkup({ chars }: FileText, { header, columns }: FormatOptions): void {
   const start = chars.slice(0, 4_096);
   if (PAGE.test(start) || (header === undefined && columns === undefined && FRAGMENT.test(start))) {
-    throw new FileError({ text: "is HTML or XML, not CSV; check how it was downloaded", failureKind: "file_html" });
+    throw new FileError({
+      text: "is HTML or XML, not CSV; check how it was downloaded",
+      failureKind: "file_html",
+    });
   }
 }
 

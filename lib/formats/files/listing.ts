@@ -14,7 +14,9 @@ export type FileOffer = {
   list(): Promise<Listing>;
 };
 
-export type ListingOptions = Omit<ReadOptions, "name"> & { readonly partitions?: boolean | undefined };
+export type ListingOptions = Omit<ReadOptions, "name"> & {
+  readonly partitions?: boolean | undefined;
+};
 
 export type Listing = {
   /** In the order of their names. */
@@ -66,7 +68,14 @@ export function listWhole(files: readonly WholeFile[]): Promise<ListedFile[]> {
       [Symbol.dispose]() {},
     };
     const open = (): Promise<OpenedFile> => Promise.resolve(opened);
-    return { path: name, name, size: await content.readSize(), modifiedMs: 0, version: undefined, open };
+    return {
+      path: name,
+      name,
+      size: await content.readSize(),
+      modifiedMs: 0,
+      version: undefined,
+      open,
+    };
   });
 }
 

@@ -66,9 +66,14 @@ export class ListingReader {
   }
 
   /** Returns the errors of the files that cannot be read. If there are any, survey the others again. Throws PermanentError. */
-  async survey(files: readonly ListedFile[], rules: SurveyRules): Promise<Map<ListedFile, Message>> {
+  async survey(
+    files: readonly ListedFile[],
+    rules: SurveyRules,
+  ): Promise<Map<ListedFile, Message>> {
     const { options, listing: { arePages = false }, context } = this;
-    const tables = this.tables = hasTyping(options) ? new InputTables({ ...options, arePages }, context, rules) : undefined;
+    const tables = this.tables = hasTyping(options)
+      ? new InputTables({ ...options, arePages }, context, rules)
+      : undefined;
     const errors = new Map<ListedFile, Message>();
     for (const file of tables || rules.checksEnds ? inTurn(files) : []) {
       try {
@@ -86,7 +91,10 @@ export class ListingReader {
   }
 
   /** Throws an error for `describeFileError`. */
-  async *read(file: ListedFile, { start, detected, memory, ...origin }: FileRead): AsyncGenerator<ReadRecords> {
+  async *read(
+    file: ListedFile,
+    { start, detected, memory, ...origin }: FileRead,
+  ): AsyncGenerator<ReadRecords> {
     const { path: name, metadata } = file;
     using content = await file.open();
     const reader = await openReader(content, {
@@ -102,26 +110,42 @@ export class ListingReader {
     await reader.skipTo(start);
     for (let found; (found = await reader.read(this.listing.ending ?? "final")).length > 0;) {
       const { detected = "", mark, isPlain } = reader;
-      const records = extend(found.toSourceRecords({ ...origin, name, ...metadata && { metadata }, detected }));
+      const records = extend(
+        found.toSourceRecords({ ...origin, name, ...metadata && { metadata }, detected }),
+      );
       yield { records, detected, readBytes: isPlain ? mark.offset : content.readUpTo ?? 0 };
     }
     const { waitsFor, mark } = reader;
     if (waitsFor !== "") throw new ContentError(`line ${mark.lineBreaks + 1} lacks ${waitsFor}`);
   }
 
-  async #surveyFile({ path: name, size }: ListedFile, content: ReadableFile, rules: SurveyRules): Promise<void> {
+  async #surveyFile(
+    { path: name, size }: ListedFile,
+    content: ReadableFile,
+    rules: SurveyRules,
+  ): Promise<void> {
     const { options, signal, listing } = this;
     const isOneOfMany = rules.isListed || listing.files.length > 1;
-    const hasHeader = options.columns === undefined && options.header !== false && HAS_HEADER.test(name);
+    const hasHeader = options.columns === undefined && options.header !== false &&
+      HAS_HEADER.test(name);
     if (size === 0 && isOneOfMany && hasHeader) {
-      throw new FileError(cutMessage("is empty, without even a header; fetch it again, or remove it"));
+      throw new FileError(
+        cutMessage("is empty, without even a header; fetch it again, or remove it"),
+      );
     }
     const end = rules.checksEnds && size > 0 ? await judgeEnd(content, size, options) : "sound";
     const refusesOpenEnd = end === "open" ? "line" : rules.isListed ? "value" : undefined;
     const isReadWhole = await this.tables?.add(name, content, { signal, refusesOpenEnd });
     if (isReadWhole || end === "sound") return;
     const hidesRows = this.context.feedsMask?.();
-    const reader = await openReader(content, { ...options, name, signal, refusesOpenEnd, hidesRows, offersItems: true });
+    const reader = await openReader(content, {
+      ...options,
+      name,
+      signal,
+      refusesOpenEnd,
+      hidesRows,
+      offersItems: true,
+    });
     while ((await reader.read("final")).length > 0) signal.throwIfAborted();
   }
 }
@@ -134,7 +158,10 @@ export function* inTurn(files: readonly ListedFile[]): Generator<ListedFile> {
   }
 }
 
-export async function useFile<T>(file: ListedFile, read: (content: ReadableFile) => Promise<T>): Promise<T> {
+export async function useFile<T>(
+  file: ListedFile,
+  read: (content: ReadableFile) => Promise<T>,
+): Promise<T> {
   using content = await file.open();
   return await read(content);
 }
@@ -151,11 +178,20 @@ export function describeFileError({ path }: ListedFile, error: unknown): Message
  * Says where a cut would show. A `sound` file fails before its first record, or ends with a whole line. Otherwise only
  * reading all of it tells, and the last line of an `open` one has no line break.
  */
-async function judgeEnd(content: ReadableFile, size: number, { items }: ListingOptions): Promise<"sound" | "open" | "hidden"> {
+async function judgeEnd(
+  content: ReadableFile,
+  size: number,
+  { items }: ListingOptions,
+): Promise<"sound" | "open" | "hidden"> {
   const head = await content.read(0, 64);
   const blocks = blockFormatOf(head);
   if (blocks !== undefined) return blocks === "avro" ? "hidden" : "sound";
-  if (items || compressionOfBytes(head) || /^[\s\0\xbb\xbf\xef\xfe\xff]*\[/.test(head.toString("latin1"))) return "hidden";
+  if (
+    items || compressionOfBytes(head) ||
+    /^[\s\0\xbb\xbf\xef\xfe\xff]*\[/.test(head.toString("latin1"))
+  ) return "hidden";
   // In UTF-16, a NUL follows the line break.
-  return /[\r\n]\0?$/.test((await content.read(Math.max(0, size - 2), 2)).toString("latin1")) ? "sound" : "open";
+  return /[\r\n]\0?$/.test((await content.read(Math.max(0, size - 2), 2)).toString("latin1"))
+    ? "sound"
+    : "open";
 }

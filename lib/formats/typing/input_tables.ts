@@ -208,7 +208,11 @@ export class InputTables {
   }
 
   /** Reads as much of a file as its types need, and returns whether that was all. Throws FileError. */
-  async add(name: string, content: ReadableFile, pass: Pick<ReadOptions, "signal" | "refusesOpenEnd">): Promise<boolean> {
+  async add(
+    name: string,
+    content: ReadableFile,
+    pass: Pick<ReadOptions, "signal" | "refusesOpenEnd">,
+  ): Promise<boolean> {
     const { detectTypes, types, snakeCase, flatten, fileColumn } = this.options;
     const needsRows = Boolean(detectTypes || types);
     let readsOn = needsRows;
@@ -381,7 +385,10 @@ export class InputTables {
       const headers = new Map(table.headers.values());
       this.#declared.set({ metadata, shape, surveys, otherName, headers }, table);
     }
-    return { tables: [...this.#declared.keys()] as InputTable[], emptyFiles: [...this.#emptyFiles] };
+    return {
+      tables: [...this.#declared.keys()] as InputTable[],
+      emptyFiles: [...this.#emptyFiles],
+    };
   }
 
   /** The plan of a sink can give columns other names and conversions. */

@@ -3,7 +3,13 @@ import { type Message, NO_BYTES, type Warning } from "../../base/mod.ts";
 import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
 import type { FileOffer, ListedFile, Listing } from "../../formats/files/listing.ts";
 import { describeFileError, inTurn, ListingReader } from "../../formats/files/listing_reader.ts";
-import { baseNumber, type DeclaredTables, type Offer, STEP_ADVICE, typesLoadOf } from "../../steps/mod.ts";
+import {
+  baseNumber,
+  type DeclaredTables,
+  type Offer,
+  STEP_ADVICE,
+  typesLoadOf,
+} from "../../steps/mod.ts";
 import { type Batch, type Group, type Input, type Targets, Unit } from "../group.ts";
 import { isDatabase } from "../job/loaded_source.ts";
 import { readKeptTypes, saveKeptTypes } from "../list/kept_types.ts";
@@ -99,12 +105,16 @@ export class FileInput extends Unit implements Input {
     const reader = new ListingReader(options, listing, context, job.signal);
     const rules = {
       keptTypes: await this.#readTypes(),
-      hasKey: sinksOf(source.spec).some((it) => findStep("sink", it.builtin)?.replica?.readOptions(it.config).hasKey),
+      hasKey: sinksOf(source.spec).some((it) =>
+        findStep("sink", it.builtin)?.replica?.readOptions(it.config).hasKey
+      ),
       isListed: list !== undefined,
       checksEnds: source.sinks.some(isDatabase),
     };
     // 0.5.0 kept no types, and found them in all files at each run.
-    const surveysAll = list ? unlisted?.isConverted && options.detectTypes && rules.keptTypes === undefined : !listing.skipsExisting;
+    const surveysAll = list
+      ? unlisted?.isConverted && options.detectTypes && rules.keptTypes === undefined
+      : !listing.skipsExisting;
     const failed = new Map<ListedFile, Message>();
     // Without a file that has failed, the plan for the others can change.
     for (;;) {
@@ -155,7 +165,10 @@ export class FileInput extends Unit implements Input {
     return declared;
   }
 
-  async #adopt({ reader: { tables } }: Surveyed, plans: readonly SinkPlan[]): Promise<readonly Targets[]> {
+  async #adopt(
+    { reader: { tables } }: Surveyed,
+    plans: readonly SinkPlan[],
+  ): Promise<readonly Targets[]> {
     const { spec, stage } = this.parts.source;
     if (this.#isPlanned) return [];
     const direct = plans.find(({ stageId }) => stageId === findDirectSink(spec, stage.id));
@@ -167,7 +180,10 @@ export class FileInput extends Unit implements Input {
     return plans;
   }
 
-  async *#readFile({ offer, listing, reader, totalBytes }: Surveyed, due: DueFile): AsyncGenerator<Batch> {
+  async *#readFile(
+    { offer, listing, reader, totalBytes }: Surveyed,
+    due: DueFile,
+  ): AsyncGenerator<Batch> {
     const { feed: { memory }, list, journal } = this.parts;
     const { file, load, start: first = 0, skipped = [] } = due;
     if (load && this.#offset === undefined) {
@@ -177,12 +193,16 @@ export class FileInput extends Unit implements Input {
     let start = this.#offset ??= first;
     const after = { sequence: this.#last };
     const used = file.changedMs === undefined ? { usedUpTo: journal.progress.base } : undefined;
-    const base = this.#base ??= load ? 0n : baseNumber("bytes", file.changedMs ?? this.parts.job.clock.wall(), after, used);
+    const base = this.#base ??= load
+      ? 0n
+      : baseNumber("bytes", file.changedMs ?? this.parts.job.clock.wall(), after, used);
     const positionAt = load ? encodeMark : () => NO_BYTES;
     const read = { start, detected: load?.detected || undefined, memory, base, positionAt };
     const { optionsChecksum = 0 } = listing;
     for await (const { records, detected, readBytes } of reader.read(file, read)) {
-      yield load ? toFileBatch({ id: load.id, records, start, skipped, detected, optionsChecksum }) : { records };
+      yield load
+        ? toFileBatch({ id: load.id, records, start, skipped, detected, optionsChecksum })
+        : { records };
       this.#last = records.at(-1)!.sequence;
       start = this.#offset = Number(this.#last - base);
       offer.context.status.setProgress(0, this.#doneBytes + readBytes, totalBytes);

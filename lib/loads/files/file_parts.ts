@@ -1,6 +1,15 @@
 /** Turns the records of a read into parts of a load. */
 import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
-import { addRanges, type FileLoad, formatStamp, type LoadMark, type LoadPart, overlaps, type Range, type Ranges } from "../../steps/mod.ts";
+import {
+  addRanges,
+  type FileLoad,
+  formatStamp,
+  type LoadMark,
+  type LoadPart,
+  overlaps,
+  type Range,
+  type Ranges,
+} from "../../steps/mod.ts";
 import type { Batch } from "../group.ts";
 import type { Mark } from "../../formats/input.ts";
 
@@ -23,7 +32,8 @@ export function encodeMark({ offset, checksum }: Mark, openBytes: number): Uint8
 /** Returns the batch to deliver. */
 export function toFileBatch(read: FileRead): Batch {
   const { records, start, skipped } = read;
-  const numberAt = (i: number) => records instanceof SourceBatch ? records.sequenceAt(i) : records[i]?.sequence;
+  const numberAt = (i: number) =>
+    records instanceof SourceBatch ? records.sequenceAt(i) : records[i]?.sequence;
   const endAt = (i: number): number => i < 0 ? start : Number(numberAt(i));
   const rangeOf = ([from, to]: Range): Range => [endAt(from - 1), endAt(to - 1)];
   if (records instanceof SourceBatch && !overlaps(skipped, rangeOf([0, records.length]))) {
@@ -33,7 +43,8 @@ export function toFileBatch(read: FileRead): Batch {
     .filter(({ range }) => !overlaps(skipped, range));
   if (kept.length === 0) return { records: [] };
   const list = kept.map(({ record }) => record);
-  const rangesOf = (indexes: Ranges): Ranges => indexes.flatMap(([from, to]) => kept.slice(from, to).map(({ range }) => range));
+  const rangesOf = (indexes: Ranges): Ranges =>
+    indexes.flatMap(([from, to]) => kept.slice(from, to).map(({ range }) => range));
   return { records: list, part: toPart(read, list, rangesOf) };
 }
 

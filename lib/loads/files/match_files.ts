@@ -54,7 +54,9 @@ export async function matchFiles(
   const matcher = new Matcher(loads, rules, reads);
   const unmatched = files.filter((it) => !matcher.matchVersion(it));
   const contents = await reads.readContents(unmatched);
-  const changed = unmatched.flatMap((file): Changed | [] => contents.has(file) ? { file, content: contents.get(file)! } : []);
+  const changed = unmatched.flatMap((file): Changed | [] =>
+    contents.has(file) ? { file, content: contents.get(file)! } : []
+  );
   // A file comes after those that it can start with.
   changed.sort((a, b) => (a.content.end?.offset ?? 0) - (b.content.end?.offset ?? 0));
   const open = (): Changed[] => changed.filter(({ file }) => !matcher.matches.has(file));

@@ -9,7 +9,11 @@ import { type FileReads, matchFiles, type MatchRules } from "./match_files.ts";
 
 const OPTIONS = { name: "a.csv", skipRows: 0 };
 const READS: FileReads = {
-  readContents: async (files) => new Map(await Array.fromAsync(files, async (it) => [it, await readContent(await it.open(), OPTIONS)] as const)),
+  readContents: async (files) =>
+    new Map(
+      await Array.fromAsync(files, async (it) =>
+        [it, await readContent(await it.open(), OPTIONS)] as const),
+    ),
   findMarks: async (file, marks) => findMarks(await file.open(), OPTIONS, marks),
 };
 const PLAIN = { hasKey: false, hasAppend: false, hasFileColumn: false, scopeOf: () => "" };

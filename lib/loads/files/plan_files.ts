@@ -1,5 +1,15 @@
 /** Decides what a job with a list of loads reads of its files, and says why. Pure. */
-import { addRanges, type Advice, type FileLoad, gapsOf, type LoadRules, type Notice, type Ranges, reportReadAgain, type Stamp } from "../../steps/mod.ts";
+import {
+  addRanges,
+  type Advice,
+  type FileLoad,
+  gapsOf,
+  type LoadRules,
+  type Notice,
+  type Ranges,
+  reportReadAgain,
+  type Stamp,
+} from "../../steps/mod.ts";
 import type { ProblemCode, Warning } from "../../base/mod.ts";
 import { withoutCompression } from "../../formats/compression.ts";
 import { listNames } from "../../formats/known_names.ts";
@@ -121,7 +131,10 @@ function reportLate(
 }
 
 /** New options are meant to repair the dead letters of a file. */
-export function needsRepair({ failedOptions }: FileLoad, { optionsChecksum }: Pick<PlanFacts, "optionsChecksum">): boolean {
+export function needsRepair(
+  { failedOptions }: FileLoad,
+  { optionsChecksum }: Pick<PlanFacts, "optionsChecksum">,
+): boolean {
   return failedOptions !== undefined && failedOptions !== optionsChecksum;
 }
 

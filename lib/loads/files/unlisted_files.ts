@@ -18,7 +18,11 @@ export class UnlistedFiles {
   readonly #contents = new Map<ListedFile, Content>();
   #stamps: Promise<readonly (Stamp | undefined)[]> | undefined;
 
-  constructor(private readonly run: ListedRun, private readonly listing: Listing, private readonly options: ListingOptions) {}
+  constructor(
+    private readonly run: ListedRun,
+    private readonly listing: Listing,
+    private readonly options: ListingOptions,
+  ) {}
 
   /** Returns whether earlier runs have listed any file. Throws PermanentError. */
   async open(): Promise<boolean> {
@@ -30,11 +34,22 @@ export class UnlistedFiles {
   }
 
   /** Changes nothing in the list. It leaves out the files in `failed`, and adds those that it cannot read. */
-  async plan(failed: Map<ListedFile, Message>): Promise<FilePlan & { readonly matches: readonly Match[] }> {
-    const { listing, options, run: { kept, kept: { options: { source: { rules }, job, ...facts } } } } = this;
+  async plan(
+    failed: Map<ListedFile, Message>,
+  ): Promise<FilePlan & { readonly matches: readonly Match[] }> {
+    const {
+      listing,
+      options,
+      run: { kept, kept: { options: { source: { rules }, job, ...facts } } },
+    } = this;
     const { optionsChecksum = 0, skipsExisting, nameKey } = listing;
-    const skipsAll = skipsExisting === true && (facts.isFromStart || (facts.state ?? facts.earlier) === undefined);
-    const optionsOf = ({ path }: ListedFile): ReadOptions => ({ ...options, name: path, signal: job.signal });
+    const skipsAll = skipsExisting === true &&
+      (facts.isFromStart || (facts.state ?? facts.earlier) === undefined);
+    const optionsOf = ({ path }: ListedFile): ReadOptions => ({
+      ...options,
+      name: path,
+      signal: job.signal,
+    });
     const loads = kept.list.ofKind("file");
     const filled = listing.files.filter((it) => it.size > 0 && !failed.has(it));
     const matches = await matchFiles(filled, loads, {
@@ -57,7 +72,9 @@ export class UnlistedFiles {
       },
       findMarks: (file, marks) =>
         useFile(file, (it) => findMarks(it, optionsOf(file), marks))
-          .catch((error: unknown) => Promise.reject(new PermanentError(describeFileError(file, error)))),
+          .catch((error: unknown) =>
+            Promise.reject(new PermanentError(describeFileError(file, error)))
+          ),
     });
     const failedNames = new Set(failed.keys().map(({ name }) => name));
     const plan = planFiles({
@@ -67,7 +84,9 @@ export class UnlistedFiles {
       advice: kept.advice,
       rules,
       lastFiles: kept.lastFiles,
-      stamps: loads.some((it) => needsRepair(it, { optionsChecksum })) ? await this.#readStamps() : [],
+      stamps: loads.some((it) => needsRepair(it, { optionsChecksum }))
+        ? await this.#readStamps()
+        : [],
       storesRecords: kept.storage !== "never",
     });
     for (const { load } of skipsAll ? plan.files : []) plan.entries.push(load);
@@ -76,9 +95,12 @@ export class UnlistedFiles {
 
   /** Removes the dead letters of the lines that a finished run has read again. Each is written, or has a new one. */
   async removeLetters(): Promise<void> {
-    const { fileStarts, kept: { list, options: { job: { rejects }, source: { spec } } } } = this.run;
+    const { fileStarts, kept: { list, options: { job: { rejects }, source: { spec } } } } =
+      this.run;
     const stamps = list.isSaved && fileStarts.size > 0 ? await this.#readStamps() : [];
-    const isOld = stamps.map((it) => it !== undefined && it.range[1] > (fileStarts.get(it.id) ?? Infinity));
+    const isOld = stamps.map((it) =>
+      it !== undefined && it.range[1] > (fileStarts.get(it.id) ?? Infinity)
+    );
     if (isOld.includes(true)) await rejects?.remove(spec.id, (index) => isOld[index] === true);
   }
 

@@ -24,7 +24,11 @@ export class DeadLetters {
   readonly origins: Map<string, LetterOrigin> = new Map();
   readonly #turn = new Semaphore(1);
 
-  constructor(private readonly node: JobStores, private readonly listener: LoadListener, private readonly keys: JobKeys | undefined) {}
+  constructor(
+    private readonly node: JobStores,
+    private readonly listener: LoadListener,
+    private readonly keys: JobKeys | undefined,
+  ) {}
 
   /** Resolves when those that are stored now are passed on. Throws the errors of the listener. */
   flush(): Promise<void> {
@@ -45,7 +49,9 @@ export class DeadLetters {
       return { ...letter, metadata };
     });
     if (stamped.length > 0) await this.listener.onDeadLetters(stamped);
-    for (const [id, own] of Map.groupBy(records, (it) => it.sourceId)) await this.origins.get(id)?.onStored(own);
+    for (const [id, own] of Map.groupBy(records, (it) => it.sourceId)) {
+      await this.origins.get(id)?.onStored(own);
+    }
   }
 }
 
@@ -59,8 +65,10 @@ export async function drainDeadLetters(
     for await (const page of readPages(node, spec.id)) {
       const identities = identitiesOf(spec);
       await take(page.map((letter) => ({
-        ...{ encoded: encodeDeadRecord(letter, nodeId), record: letter.payload },
-        ...{ stageId: letter.stageId, place: decodeDeadLetterInfo(letter.info).place },
+        encoded: encodeDeadRecord(letter, nodeId),
+        record: letter.payload,
+        stageId: letter.stageId,
+        place: decodeDeadLetterInfo(letter.info).place,
         error: decodeDeadLetterInfo(letter.info).error,
         sinks: sinkKeysFor(identities, letter.stageId),
       })));
@@ -78,7 +86,8 @@ async function* readPages(
 ): AsyncGenerator<readonly StoredDeadLetter[]> {
   // Otherwise it would not end while new ones come.
   const end = store.nextDeadLetterPosition();
-  let [page, bytes]: [StoredDeadLetter[], number] = [[], 0];
+  let page: StoredDeadLetter[] = [];
+  let bytes = 0;
   for (const count of store.deadLetterCounts().filter((it) => it.pipelineId === pipelineId)) {
     const query = { pipelineId, stageId: count.stageId, limit: READ_COUNT };
     let after: StoredDeadLetter | undefined;

@@ -1,6 +1,12 @@
 /** What its pipeline says about a source that offers files or tables. */
 
-import { findStep, keyOfSink, type OfferKind, offerOf, withCurrentNames } from "../../engine/catalog/mod.ts";
+import {
+  findStep,
+  keyOfSink,
+  type OfferKind,
+  offerOf,
+  withCurrentNames,
+} from "../../engine/catalog/mod.ts";
 import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
 import type { LoadChecks, LoadRules } from "../../steps/mod.ts";
 
@@ -84,7 +90,8 @@ export function readsTables({ reads }: Pick<LoadedSource, "reads">): boolean {
  * another one, and with several sinks, one can have its row already.
  */
 export function readsKeysAgain(specs: readonly PipelineSpec[], source: LoadedSource): boolean {
-  return readsTables(source) && source.rules.updates && specs.length === 1 && source.spec.stages.length === 2;
+  return readsTables(source) && source.rules.updates && specs.length === 1 &&
+    source.spec.stages.length === 2;
 }
 
 export function isDatabase({ builtin }: Stage): boolean {

@@ -42,7 +42,8 @@ export function findEntry(identities: Identities, letter: RejectPlace): RejectEn
       };
     case "earlier":
       return {
-        ...{ kind: "found", stageId },
+        kind: "found",
+        stageId,
         warning:
           `the steps before stage ${name} were edited after its dead letters had passed them`,
       };

@@ -17,7 +17,8 @@ spec: { source: { file: in }, steps: [${steps}], sinks: [${
 
 /** For a dead letter of the first sink. */
 function entryOf(before: ReturnType<typeof identify>, after: typeof before): string {
-  const [place, sinks] = [placeOf(before.get("sink")!), sinkKeysFor(before, "sink")];
+  const place = placeOf(before.get("sink")!);
+  const sinks = sinkKeysFor(before, "sink");
   const entry = findEntry(after, { stageId: "sink", place, sinks });
   return entry.kind === "refused"
     ? entry.problem

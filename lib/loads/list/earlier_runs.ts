@@ -2,7 +2,13 @@
 
 import { hash } from "node:crypto";
 import { isExactlyOnce } from "../../model/pipeline/mod.ts";
-import { type EarlierProgress, type Load, newTarget, PermanentError, typesLoadOf } from "../../steps/mod.ts";
+import {
+  type EarlierProgress,
+  type Load,
+  newTarget,
+  PermanentError,
+  typesLoadOf,
+} from "../../steps/mod.ts";
 import type { KeptList } from "./kept_list.ts";
 import type { EarlierState } from "./state_file.ts";
 import type { EarlierRuns } from "./stored_positions.ts";

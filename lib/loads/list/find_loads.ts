@@ -6,7 +6,13 @@ import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeli
 import { baseNumber, LoadJournal } from "../../steps/mod.ts";
 import { drainDeadLetters } from "../job/dead_letters.ts";
 import type { Job } from "../job/job.ts";
-import { findLoadedSource, isDatabase, type LoadedSource, readsKeysAgain, readsTables } from "../job/loaded_source.ts";
+import {
+  findLoadedSource,
+  isDatabase,
+  type LoadedSource,
+  readsKeysAgain,
+  readsTables,
+} from "../job/loaded_source.ts";
 import { dropWaiting } from "../job/waiting.ts";
 import type { ListFacts } from "./kept_list.ts";
 import { readEarlierRuns, readPoints } from "./stored_positions.ts";
@@ -30,7 +36,9 @@ export async function findLoads(job: Job): Promise<FoundLoad[]> {
       if (dataDir !== undefined && !isListed) await refuseList(job, dataDir, spec, stage);
       if (source === undefined) continue;
       if (job.input.kind === "dry_run") await dropEarlier(job, source);
-      const list = dataDir !== undefined && isListed ? await findList(job, dataDir, source) : undefined;
+      const list = dataDir !== undefined && isListed
+        ? await findList(job, dataDir, source)
+        : undefined;
       found.push({ source, list, journal: openJournal(job, source) });
     }
   }
@@ -45,7 +53,10 @@ export function listJournals(found: readonly FoundLoad[], job: Job): Map<string,
   return new Map(shared.map(({ source, journal }) => [source.spec.id, journal]));
 }
 
-function openJournal({ node, clock, replaysLetters: isReplay }: Job, source: LoadedSource): LoadJournal {
+function openJournal(
+  { node, clock, replaysLetters: isReplay }: Job,
+  source: LoadedSource,
+): LoadJournal {
   const sourceId = source.stage.selector.serviceName;
   const sequence = node.plane.localState.offsets.get(sourceId)?.get(0)?.offset ?? 0n;
   const usedUpTo = node.records.buffer.findPartition(sourceId, 0)?.nextNumber ?? 0n;
@@ -60,7 +71,11 @@ async function dropEarlier({ node }: Job, { spec, stage }: LoadedSource): Promis
 }
 
 /** Undefined for a replay in a directory without a list, since only a run that reads its input can make one. */
-async function findList(job: Job, dataDir: string, source: LoadedSource): Promise<ListFacts | undefined> {
+async function findList(
+  job: Job,
+  dataDir: string,
+  source: LoadedSource,
+): Promise<ListFacts | undefined> {
   const { node, input } = job;
   const { spec, stage, sinks, rules } = source;
   const sourceId = stage.selector.serviceName;
@@ -82,7 +97,8 @@ async function findList(job: Job, dataDir: string, source: LoadedSource): Promis
   if (earlier && input.kind === "replay" && !readsKeysAgain(node.specs, source)) return;
   // The list does not have these records, so they are read again.
   if (state !== undefined && state.storedUpTo === undefined) await dropEarlier(job, source);
-  const hasWaiting = node.records.buffer.backlog(spec.id).ledger.waiting > 0 || node.records.hasDeadLetters(spec.id);
+  const hasWaiting = node.records.buffer.backlog(spec.id).ledger.waiting > 0 ||
+    node.records.hasDeadLetters(spec.id);
   // Without the counts of a copy, only the audit of `exactlyOnce` notices a restored target.
   const needsAudit = earlier !== undefined && found?.v !== 1 && sinks.some(isExactlyOnce);
   const needsStore = hasWaiting || needsAudit;

@@ -3,7 +3,16 @@
 import { Semaphore } from "../../base/concurrency.ts";
 import { createProblem, type ProblemCode } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { type Advice, adviceOf, loadIdOf, type LoadJournal, type LoadList, type LoadTable, PermanentError, type Storage } from "../../steps/mod.ts";
+import {
+  type Advice,
+  adviceOf,
+  loadIdOf,
+  type LoadJournal,
+  type LoadList,
+  type LoadTable,
+  PermanentError,
+  type Storage,
+} from "../../steps/mod.ts";
 import type { Job } from "../job/job.ts";
 import { isDatabase, type LoadedSource } from "../job/loaded_source.ts";
 import type { Sinks } from "../sinks/sinks.ts";

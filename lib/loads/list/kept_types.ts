@@ -9,12 +9,21 @@ import { PRIVATE_FOLDER_MODE } from "../../base/private_files/mod.ts";
 const FOLDER = "types";
 
 /** Undefined in the first run. Throws FatalError. */
-export function readKeptTypes(dataDir: string, pipelineId: string, stageId: string): Promise<string | undefined> {
+export function readKeptTypes(
+  dataDir: string,
+  pipelineId: string,
+  stageId: string,
+): Promise<string | undefined> {
   return readIfPresent(pathOf(dataDir, pipelineId, stageId));
 }
 
 /** Throws PermanentError. */
-export async function saveKeptTypes(dataDir: string, pipelineId: string, stageId: string, text: string): Promise<void> {
+export async function saveKeptTypes(
+  dataDir: string,
+  pipelineId: string,
+  stageId: string,
+  text: string,
+): Promise<void> {
   try {
     await Deno.mkdir(folderOf(dataDir, pipelineId), { recursive: true, mode: PRIVATE_FOLDER_MODE });
     await saveFile(pathOf(dataDir, pipelineId, stageId), [new TextEncoder().encode(text)]);

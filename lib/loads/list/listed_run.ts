@@ -45,10 +45,15 @@ export class ListedRun {
   async plan(declared: DeclaredTables, group: Group): Promise<SinkPlan[]> {
     const { source: { stage, rules }, sinks } = this.options;
     const adds = !this.#replaces(group);
-    const input = { ...declared, widensToText: true, asksForData: adds && rules.checks === "refuse" };
+    const input = {
+      ...declared,
+      widensToText: true,
+      asksForData: adds && rules.checks === "refuse",
+    };
     // A step that hides the fields can keep a table from the sink, so only a record may empty its target.
     const plans = await sinks.plan(stage.id, input, adds);
-    const check = (plan: SinkPlan) => this.targets.get(plan.stageId)?.check(plan, (it) => group.isNew?.(it) === true) ?? plan;
+    const check = (plan: SinkPlan) =>
+      this.targets.get(plan.stageId)?.check(plan, (it) => group.isNew?.(it) === true) ?? plan;
     return adds ? await Array.fromAsync(plans, check) : plans;
   }
 
@@ -99,10 +104,13 @@ export class ListedRun {
   async endTargets(): Promise<void> {
     const { kept, options: { job, feed, needsStore, journal: { progress } } } = this;
     if (kept.list.isInDoubt) {
-      await kept.withTable((table) => table.transaction(async (it) => void await kept.list.resolve(it)));
+      await kept.withTable((table) =>
+        table.transaction(async (it) => void await kept.list.resolve(it))
+      );
     }
     this.#advance();
-    const lacksRows = kept.storage === "never" && !kept.isInTarget && progress.unfinishedCount > feed.waitingCount;
+    const lacksRows = kept.storage === "never" && !kept.isInTarget &&
+      progress.unfinishedCount > feed.waitingCount;
     if (lacksRows) return;
     const hasWritten = !progress.isEmpty || job.replaysLetters || needsStore;
     for (const targets of this.targets.values()) await targets.end(hasWritten);
@@ -133,13 +141,16 @@ export class ListedRun {
   }
 
   #replaces(group: Group | undefined): boolean {
-    return group?.writes === "replace" || this.options.source.sinks.some(({ config }) => config.get("replace") === "true");
+    return group?.writes === "replace" ||
+      this.options.source.sinks.some(({ config }) => config.get("replace") === "true");
   }
 
   /** Without the list in its transactions, a sink has written what the engine has finished, and will get what it has stored. */
   #advance(): void {
     const { kept: { list, isInTarget, storage }, options: { feed, journal: { progress } } } = this;
-    if (storage !== "never") this.#storedUpTo = Math.max(0, Number(feed.findLastStored() - progress.base));
+    if (storage !== "never") {
+      this.#storedUpTo = Math.max(0, Number(feed.findLastStored() - progress.base));
+    }
     list.apply(isInTarget ? progress.findChange([]) : progress.findChangeUpTo(this.#storedUpTo));
   }
 

@@ -3,13 +3,7 @@
  * another database by itself, and another target lacks the list of loads.
  */
 
-import {
-  basename,
-  LOCAL_PATHS,
-  type PathRules,
-  resolve,
-  toSlashes,
-} from "../../base/paths/mod.ts";
+import { basename, LOCAL_PATHS, type PathRules, resolve, toSlashes } from "../../base/paths/mod.ts";
 import { FatalError } from "../../base/mod.ts";
 import { findStep } from "../../engine/catalog/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";

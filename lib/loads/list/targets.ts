@@ -172,8 +172,7 @@ export class SinkTargets {
   }
 
   #rulesFor({ action }: TablePlan, known: TargetLoad | undefined): TargetRules {
-    const { dataDir, isFromStart, earlier, state, needsStore, job, source } =
-      this.kept.options;
+    const { dataDir, isFromStart, earlier, state, needsStore, job, source } = this.kept.options;
     const { reads, rules: { key, updates, isCopy } } = source;
     // Up to 0.8.0, only a copy has listed the files that it wrote.
     const mayBeOwnFile = known === undefined && state !== undefined && !isCopy && !isFromStart &&

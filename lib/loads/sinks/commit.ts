@@ -1,6 +1,11 @@
 /** The only place that commits the outputs of sinks, for a group of tables and at the end of a job. */
 import { type Message, messageOf } from "../../base/mod.ts";
-import { findFailureKind, type JobOutput, PermanentError, StepUnavailableError } from "../../steps/mod.ts";
+import {
+  findFailureKind,
+  type JobOutput,
+  PermanentError,
+  StepUnavailableError,
+} from "../../steps/mod.ts";
 
 export type CommitState = "committed" | "rolled_back" | "unknown";
 
@@ -11,10 +16,13 @@ export type CommitResult<Key> = {
   readonly failure?: Message & { readonly key: Key };
 };
 
-const UNKNOWN = "the commit got no answer, so it is unknown whether the target has the new rows; look at it, or run the job again";
+const UNKNOWN =
+  "the commit got no answer, so it is unknown whether the target has the new rows; look at it, or run the job again";
 
 /** Prepares all outputs, and then commits them. The caller closes them. */
-export async function commitOutputs<Key>(outputs: ReadonlyMap<Key, JobOutput>): Promise<CommitResult<Key>> {
+export async function commitOutputs<Key>(
+  outputs: ReadonlyMap<Key, JobOutput>,
+): Promise<CommitResult<Key>> {
   const states = new Map<Key, CommitState>(outputs.keys().map((key) => [key, "rolled_back"]));
   for (const step of ["prepare", "commit"] as const) {
     for (const [key, output] of outputs) {
@@ -24,7 +32,10 @@ export async function commitOutputs<Key>(outputs: ReadonlyMap<Key, JobOutput>): 
       } catch (error) {
         const state = step === "commit" ? stateAfter(output, error) : "rolled_back";
         const text = state === "unknown" ? `${messageOf(error)}; ${UNKNOWN}` : messageOf(error);
-        return { states: states.set(key, state), failure: { key, text, failureKind: findFailureKind(error) } };
+        return {
+          states: states.set(key, state),
+          failure: { key, text, failureKind: findFailureKind(error) },
+        };
       }
     }
   }
@@ -33,5 +44,7 @@ export async function commitOutputs<Key>(outputs: ReadonlyMap<Key, JobOutput>): 
 
 function stateAfter({ hasCommitted }: JobOutput, error: unknown): CommitState {
   if (hasCommitted) return "committed";
-  return error instanceof StepUnavailableError && !(error instanceof PermanentError) ? "unknown" : "rolled_back";
+  return error instanceof StepUnavailableError && !(error instanceof PermanentError)
+    ? "unknown"
+    : "rolled_back";
 }

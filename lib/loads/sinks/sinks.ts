@@ -1,11 +1,25 @@
 /** The built-in sinks of one pipeline, as a job plans, prepares and commits them. */
-import { createProblem, type Message, messageOf, type Millis, type Problem, type Warning } from "../../base/mod.ts";
+import {
+  createProblem,
+  type Message,
+  messageOf,
+  type Millis,
+  type Problem,
+  type Warning,
+} from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { type OpenStep, traceTables } from "../../engine/catalog/mod.ts";
 import type { Isolation, JobSink, StepService } from "../../engine/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { NO_SHAPE } from "../../model/record/mod.ts";
-import { type DeclaredTables, findFailureKind, type InputTable, type JobOutput, type LoadPlan, PermanentError } from "../../steps/mod.ts";
+import {
+  type DeclaredTables,
+  findFailureKind,
+  type InputTable,
+  type JobOutput,
+  type LoadPlan,
+  PermanentError,
+} from "../../steps/mod.ts";
 import type { Job } from "../job/job.ts";
 import { type Blockage, toProblem } from "../job/problems.ts";
 import { commitOutputs, type CommitState } from "./commit.ts";
@@ -30,14 +44,19 @@ type StageMessage = Message & { readonly stageId: string };
 
 /** The permanent errors of sinks before their first record. */
 export class Refusal extends PermanentError {
-  constructor(private readonly pipelineId: string, private readonly messages: readonly StageMessage[]) {
+  constructor(
+    private readonly pipelineId: string,
+    private readonly messages: readonly StageMessage[],
+  ) {
     super(messages[0]?.text);
   }
 
   /** Returns the errors that end the job. */
   toProblems(): Problem[] {
     const { pipelineId } = this;
-    return this.messages.map(({ stageId, text }) => createProblem("job_failed", { pipelineId, stageId, text, failureKind: "setup" }));
+    return this.messages.map(({ stageId, text }) =>
+      createProblem("job_failed", { pipelineId, stageId, text, failureKind: "setup" })
+    );
   }
 
   /** Returns the errors that fail a table. */
@@ -55,24 +74,42 @@ export class Sinks {
   readonly all: ReadonlyMap<string, JobSink>;
   readonly #notes = new Set<string>();
 
-  constructor(readonly spec: PipelineSpec, readonly steps: ReadonlyMap<string, StepService>, private readonly job: Job) {
-    this.all = new Map(steps.entries().flatMap(([id, { sink }]) => sink ? [[id, sink] as const] : []));
+  constructor(
+    readonly spec: PipelineSpec,
+    readonly steps: ReadonlyMap<string, StepService>,
+    private readonly job: Job,
+  ) {
+    this.all = new Map(
+      steps.entries().flatMap(([id, { sink }]) => sink ? [[id, sink] as const] : []),
+    );
   }
 
   /** Waits while the system behind the sink is unavailable. After the end of the job, it tries once. Throws Refusal. */
-  async use<T>(stageId: string, task: (sink: OpenStep, signal: AbortSignal) => Promise<T>): Promise<T> {
+  async use<T>(
+    stageId: string,
+    task: (sink: OpenStep, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     const { spec: { id: pipelineId }, job: { clock, timers, signal } } = this;
     const sink = this.all.get(stageId) as JobSink;
-    if (signal.aborted) return await sink.run(new AbortController().signal, task).finally(() => sink.close());
+    if (signal.aborted) {
+      return await sink.run(new AbortController().signal, task).finally(() => sink.close());
+    }
     try {
       for (;; await sleep(timers, RETRY_MS, signal)) {
         const since = this.blockages.get(stageId)?.since;
         try {
           return await sink.run(signal, task);
         } catch (error) {
-          if (error instanceof PermanentError) throw new Refusal(pipelineId, [{ ...error.data, stageId }]);
+          if (error instanceof PermanentError) {
+            throw new Refusal(pipelineId, [{ ...error.data, stageId }]);
+          }
           const cause = { reason: messageOf(error), failureKind: findFailureKind(error) };
-          this.blockages.set(stageId, { pipelineId, stageId, ...cause, since: since ?? clock.wall() });
+          this.blockages.set(stageId, {
+            pipelineId,
+            stageId,
+            ...cause,
+            since: since ?? clock.wall(),
+          });
         }
       }
     } finally {
@@ -87,14 +124,19 @@ export class Sinks {
   async plan(sourceId: string, input: DeclaredTables, namesAll: boolean): Promise<SinkPlan[]> {
     const { spec } = this;
     const reached = traceTables(spec, sourceId, input.tables);
-    const unknown = namesAll ? input.tables.map(({ metadata }) => ({ metadata, shape: NO_SHAPE, isTransformed: true })) : undefined;
+    const unknown = namesAll
+      ? input.tables.map(({ metadata }) => ({ metadata, shape: NO_SHAPE, isTransformed: true }))
+      : undefined;
     const plans: SinkPlan[] = [];
     for (const sink of spec.stages.filter(({ id }) => this.all.has(id))) {
       const tables = reached.get(sink.id) ?? unknown;
       if (tables === undefined) continue;
       const traced = { ...input, tables, isDirect: sink.id === findDirectSink(spec, sourceId) };
       const plan = await this.use(sink.id, (it, signal) => it.plan(traced, signal));
-      const lost = await findLostColumns({ spec, sourceId, sink, inputs: input.tables }, plan.tables);
+      const lost = await findLostColumns(
+        { spec, sourceId, sink, inputs: input.tables },
+        plan.tables,
+      );
       plans.push({ ...plan, stageId: sink.id, refusals: [...plan.refusals, ...lost] });
     }
     return plans;
@@ -102,7 +144,9 @@ export class Sinks {
 
   /** Throws Refusal if a plan has one. */
   refuse(plans: readonly SinkPlan[]): void {
-    const messages = plans.flatMap(({ stageId, refusals }) => refusals.map((it) => ({ ...it, stageId })));
+    const messages = plans.flatMap(({ stageId, refusals }) =>
+      refusals.map((it) => ({ ...it, stageId }))
+    );
     for (const message of messages) this.job.listener.onError(message.stageId, message);
     if (messages.length > 0) throw new Refusal(this.spec.id, messages);
   }
@@ -112,7 +156,9 @@ export class Sinks {
     const { spec, job: { listener } } = this;
     for (const { stageId, notes, warnings } of plans) {
       for (const { text, options } of notes) {
-        if (this.#notes.size < this.#notes.add(text).size) listener.onNote(text, { stageId, options });
+        if (this.#notes.size < this.#notes.add(text).size) {
+          listener.onNote(text, { stageId, options });
+        }
       }
       for (const warning of warnings) listener.onWarning(toProblem(spec.id, stageId, warning));
     }
@@ -122,7 +168,10 @@ export class Sinks {
   async countOldRows(plan: SinkPlan): Promise<SinkPlan> {
     const names = plan.tables.flatMap(({ name, action }) => action === "replace" ? name : []);
     if (names.length === 0) return plan;
-    const counts = await this.use(plan.stageId, (sink, signal) => sink.withLoads((it) => it.countRows(names), signal));
+    const counts = await this.use(
+      plan.stageId,
+      (sink, signal) => sink.withLoads((it) => it.countRows(names), signal),
+    );
     return { ...plan, oldRows: new Map(names.map((name, i) => [name, counts?.[i]])) };
   }
 
@@ -153,7 +202,11 @@ export class Sinks {
 
   /** Commits what the sinks have written since `reopen`, or else takes it back. */
   async commit(commits: boolean): Promise<Commit> {
-    const outputs = new Map(this.all.entries().flatMap(([id, { output }]) => output && commits ? [[id, output] as const] : []));
+    const outputs = new Map(
+      this.all.entries().flatMap(([id, { output }]) =>
+        output && commits ? [[id, output] as const] : []
+      ),
+    );
     const { states, failure } = await commitOutputs(outputs);
     for (const sink of this.all.values()) await sink.restore();
     const open = states.values().find((it) => it !== "committed");
@@ -166,21 +219,32 @@ export class Sinks {
 }
 
 /** The error of a table names the stage in its text. */
-export function toWarning(pipelineId: string, { stageId, text, cause, failureKind }: StageMessage): Warning {
+export function toWarning(
+  pipelineId: string,
+  { stageId, text, cause, failureKind }: StageMessage,
+): Warning {
   return { code: "job_failed", text: `${pipelineId}/${stageId}: ${text}`, cause, failureKind };
 }
 
 /** Returns the stage after the source, if it is the only one and a sink. */
-export function findDirectSink({ edges, stages }: PipelineSpec, sourceId: string): string | undefined {
+export function findDirectSink(
+  { edges, stages }: PipelineSpec,
+  sourceId: string,
+): string | undefined {
   const [edge, other] = edges.filter(({ fromStage }) => fromStage === sourceId);
   const isSink = stages.some(({ id, stageType }) => id === edge?.toStage && stageType === "sink");
   return isSink && other === undefined ? edge?.toStage : undefined;
 }
 
 /** In a dry run: the rows that the replaced targets of a table have now. Undefined if it has none, or they cannot be counted. */
-export function countDeleted(plans: readonly SinkPlan[], { metadata }: InputTable): number | undefined {
+export function countDeleted(
+  plans: readonly SinkPlan[],
+  { metadata }: InputTable,
+): number | undefined {
   const counts = plans.flatMap(({ tables, oldRows }) =>
-    tables.flatMap(({ input, name }) => input?.metadata === metadata ? oldRows?.get(name) ?? [] : [])
+    tables.flatMap(({ input, name }) =>
+      input?.metadata === metadata ? oldRows?.get(name) ?? [] : []
+    )
   );
   return counts.length === 0 ? undefined : counts.reduce((a, b) => a + b);
 }

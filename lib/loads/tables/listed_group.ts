@@ -6,7 +6,7 @@ import type { DeclaredTables, InputTable, JobOutput, TablePlan } from "../../ste
 import type { Ending, Group, Targets, Unit } from "../group.ts";
 import type { ListedRun } from "../list/listed_run.ts";
 import type { SinkTargets } from "../list/targets.ts";
-import { type LentKeys, lendKeys } from "../sinks/sink_options.ts";
+import { lendKeys, type LentKeys } from "../sinks/sink_options.ts";
 import { countDeleted, type SinkPlan } from "../sinks/sinks.ts";
 import { type DueTable, type TableParts, TableUnit } from "./table_unit.ts";
 
@@ -39,7 +39,9 @@ export class ListedGroup implements Group {
     this.units.at(-1)!.isLast = due.length === 0 && !parts.rules.syncs;
     this.writes = first.method.kind === "replace" ? "replace" : "add";
     this.lent = lendKeys(parts.source, this.#inputOf(first));
-    this.#newIds = new Set(own.map(({ task }) => task.load.id).filter((id) => !list.kept.list.get(id)));
+    this.#newIds = new Set(
+      own.map(({ task }) => task.load.id).filter((id) => !list.kept.list.get(id)),
+    );
   }
 
   declare(units: readonly Unit[]): DeclaredTables {
@@ -76,8 +78,9 @@ export class ListedGroup implements Group {
     if (this.#list.kept.isStarted && cutShort !== "stop") await this.#list.endTargets();
     for (const unit of this.units) {
       if (cutShort === "outage" && !unit.hasStarted) continue;
-      if (isRefused && this.units.length > 1 && unit.errors.length === 0) this.retries.push({ ...unit.due, isAlone: true });
-      else await this.#endTable(unit, ending);
+      if (isRefused && this.units.length > 1 && unit.errors.length === 0) {
+        this.retries.push({ ...unit.due, isAlone: true });
+      } else await this.#endTable(unit, ending);
     }
   }
 
@@ -92,11 +95,16 @@ export class ListedGroup implements Group {
     const rows = this.writes === "replace" && ending.state !== "committed" ? 0 : unit.rows;
     if (this.isUnfinished) return results.fail(table, unit.errors, { rows, dead });
     if (this.writes === "replace" && dead > 0) {
-      errors.push({ code: "job_failed", text: `it is not replaced, since ${dead} of its rows were refused: ${refusal}` });
+      errors.push({
+        code: "job_failed",
+        text: `it is not replaced, since ${dead} of its rows were refused: ${refusal}`,
+      });
     }
     if (errors.length === 0) {
       for (const text of task.notes) results.note(text);
-      await Promise.try(() => task.onEnded?.(rows)).catch((error) => errors.push(results.describe(error)));
+      await Promise.try(() => task.onEnded?.(rows)).catch((error) =>
+        errors.push(results.describe(error))
+      );
     }
     if (errors.length > 0) return results.fail(table, errors, { rows, dead });
     const deleted = countDeleted(this.#plans, due.rows.input);
@@ -126,7 +134,8 @@ export class ListedGroup implements Group {
   }
 
   #idOf({ input }: TablePlan): string | undefined {
-    const isOwn = ({ due }: TableUnit): boolean => input === undefined || due.rows.input.metadata === input.metadata;
+    const isOwn = ({ due }: TableUnit): boolean =>
+      input === undefined || due.rows.input.metadata === input.metadata;
     return this.#planned.find(isOwn)?.due.task.load.id;
   }
 }
@@ -141,4 +150,3 @@ function asUpdate(due: DueTable): DueTable {
     task: { ...task, action: "reread", notes },
   };
 }
-

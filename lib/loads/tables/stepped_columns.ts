@@ -5,7 +5,14 @@ import type { ComparableTarget, SteppedRows } from "../../databases/tables/table
 import { findWay, reshapeOf, runsInPass, skipsTable } from "../../engine/catalog/mod.ts";
 import { sampleEncoder } from "../../engine/trial/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { type Field, JsonObject, RecordList, type Shape, type SourceRecords, StepRecord } from "../../model/record/mod.ts";
+import {
+  type Field,
+  JsonObject,
+  RecordList,
+  type Shape,
+  type SourceRecords,
+  StepRecord,
+} from "../../model/record/mod.ts";
 import type { InputTable } from "../../steps/mod.ts";
 import type { LoadParts } from "../parts.ts";
 
@@ -23,21 +30,31 @@ const PLAIN_KEYS: readonly string[] = ["integer", "string", "uuid"];
 const FOUND_ROWS = 1_000;
 
 /** Returns undefined if a step can drop or add rows, hides what it does to the columns, or changes the key. */
-export function traceWay({ source: { spec, stage } }: LoadParts, { metadata, shape }: InputTable): Way | undefined {
+export function traceWay(
+  { source: { spec, stage } }: LoadParts,
+  { metadata, shape }: InputTable,
+): Way | undefined {
   const stages = findWay(spec, stage.id, metadata);
   if (stages === undefined) return undefined;
   const sinkId = stages.at(-1)!.id;
   const steps = stages.slice(1, -1).filter((it) => !skipsTable(it, metadata));
   if (steps.length === 0) return { sinkId, steps, plain: shape, stepped: [] };
   // A step takes the id from each field that it changes.
-  let sent: Shape | undefined = { ...shape, fields: shape.fields.map((it, i) => ({ ...it, id: i + 1 })) };
-  for (const step of steps) sent = sent && runsInPass(step) ? reshapeOf(step)?.(sent, metadata) : undefined;
+  let sent: Shape | undefined = {
+    ...shape,
+    fields: shape.fields.map((it, i) => ({ ...it, id: i + 1 })),
+  };
+  for (const step of steps) {
+    sent = sent && runsInPass(step) ? reshapeOf(step)?.(sent, metadata) : undefined;
+  }
   if (sent === undefined) return undefined;
   const isPlain = ({ id = 0, name }: Field): boolean => shape.fields[id - 1]?.name === name;
   const fields = sent.fields.filter(isPlain).map(({ id = 0 }) => shape.fields[id - 1]!);
   const stepped = sent.fields.filter((it) => !isPlain(it));
   const keepsKey = shape.key.every((name) =>
-    fields.some((it) => it.name === name && (stepped.length === 0 || PLAIN_KEYS.includes(it.type.kind)))
+    fields.some((it) =>
+      it.name === name && (stepped.length === 0 || PLAIN_KEYS.includes(it.type.kind))
+    )
   );
   return keepsKey ? { sinkId, steps, plain: { ...shape, fields }, stepped } : undefined;
 }
@@ -50,7 +67,10 @@ export async function compareStepped(
   target: ComparableTarget,
   maxKeys: number,
 ): Promise<SteppedRows | undefined> {
-  const { table, fields } = await target.describe({ ...plain, fields: [...plain.fields, ...stepped] });
+  const { table, fields } = await target.describe({
+    ...plain,
+    fields: [...plain.fields, ...stepped],
+  });
   const nameInTarget = (name: string): string => fields.get(name)?.column?.name ?? name;
   const columns = stepped.map(({ name }) => ({ name: nameInTarget(name), isConverted: false }));
   const view = { table, key: plain.key.map(nameInTarget), columns, givesValues: true };
@@ -80,10 +100,14 @@ async function passSteps(
   steps: readonly Stage[],
   read: SourceRecords,
 ): Promise<(JsonObject | undefined)[] | undefined> {
-  let records = sampleEncoder(source.stage, job.clock.wall())([...read]).map((it) => new StepRecord(it));
+  let records = sampleEncoder(source.stage, job.clock.wall())([...read]).map((it) =>
+    new StepRecord(it)
+  );
   for (const { id } of steps) {
     const { results } = await sinks.steps.get(id)!.call(RecordList.of(records), job.signal);
-    records = results.flatMap((it) => it?.kind === "outputs" && it.records.length === 1 ? it.records : []) as StepRecord[];
+    records = results.flatMap((it) =>
+      it?.kind === "outputs" && it.records.length === 1 ? it.records : []
+    ) as StepRecord[];
     if (records.length < read.length) return undefined;
   }
   return records.map(({ payload }) => JsonObject.parse(new TextDecoder().decode(payload)));
@@ -91,5 +115,6 @@ async function passSteps(
 
 /** Another notation of a value that is no string counts as a difference, which only has its row written again. */
 function isSameValue(sent = "null", stored = ""): boolean {
-  return sent === stored || (sent[0] === '"' && stored[0] === '"' && JSON.parse(sent) === JSON.parse(stored));
+  return sent === stored ||
+    (sent[0] === '"' && stored[0] === '"' && JSON.parse(sent) === JSON.parse(stored));
 }

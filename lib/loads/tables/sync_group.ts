@@ -37,7 +37,11 @@ export class SyncGroup implements Group {
   readonly #links: TableLink<SyncedTable>[] = [];
   #plans: readonly SinkPlan[] = [];
 
-  constructor(private readonly parts: SyncParts, tables: readonly DueTable[], private readonly attempt: Attempt = {}) {
+  constructor(
+    private readonly parts: SyncParts,
+    tables: readonly DueTable[],
+    private readonly attempt: Attempt = {},
+  ) {
     this.units = tables.map((it) => new SyncedTable(parts, it));
   }
 
@@ -68,9 +72,14 @@ export class SyncGroup implements Group {
       if (last) results.fail(last.due.table, last.errors, { dead: last.dead });
     }
     if (ending.cutShort) return;
-    for (const [stageId, { filledTargets = [] }] of ending.outputs) targets.claim(stageId, filledTargets);
+    for (const [stageId, { filledTargets = [] }] of ending.outputs) {
+      targets.claim(stageId, filledTargets);
+    }
     if (ending.state === "committed") await this.#checkUnplanned(ending);
-    const { failed = [], others = [] } = Object.groupBy(this.units, (it) => it.errors.length + it.dead > 0 ? "failed" : "others");
+    const { failed = [], others = [] } = Object.groupBy(
+      this.units,
+      (it) => it.errors.length + it.dead > 0 ? "failed" : "others",
+    );
     for (const table of failed) this.#fail(table);
     if (ending.state !== "committed") return await this.#retry(others, ending);
     for (const table of others) await this.#succeed(table, ending);
@@ -87,7 +96,12 @@ export class SyncGroup implements Group {
       const table = this.#tableOf(plan);
       table.isNew ||= plan.action === "create";
       if (plan.definition === undefined || table.way?.sinkId !== stageId) continue;
-      table.target = targets.toComparable(stageId, plan.name, plan.definition, table.due.rows.input);
+      table.target = targets.toComparable(
+        stageId,
+        plan.name,
+        plan.definition,
+        table.due.rows.input,
+      );
     }
   }
 
@@ -119,13 +133,20 @@ export class SyncGroup implements Group {
   async #checkUnplanned({ outputs }: Ending): Promise<void> {
     const { job, targets } = this.parts;
     const filled = new Set(outputs.values().flatMap(({ filledTargets = [] }) => filledTargets));
-    const planned = new Set(this.#plans.flatMap(({ tables }) => tables.map(({ input }) => input?.metadata)));
-    for (const { write, rows, errors, due: { rows: { input } } } of job.input.kind === "dry_run" ? [] : this.units) {
+    const planned = new Set(
+      this.#plans.flatMap(({ tables }) => tables.map(({ input }) => input?.metadata)),
+    );
+    for (
+      const { write, rows, errors, due: { rows: { input } } } of job.input.kind === "dry_run"
+        ? []
+        : this.units
+    ) {
       if (write === undefined || rows > 0 || planned.has(input.metadata)) continue;
       try {
         const name = await targets.findUnwritten(input, filled);
         if (name === undefined) continue;
-        const text = `it is not written, since no row has passed the steps, and ${name} keeps its ` +
+        const text =
+          `it is not written, since no row has passed the steps, and ${name} keeps its ` +
           "old rows; correct the `when` or filter that drops them, exclude the table, or remove its target";
         errors.push({ code: "job_failed", text, failureKind: "setup" });
       } catch (error) {
@@ -140,11 +161,17 @@ export class SyncGroup implements Group {
     const isChecked = this.parts.job.input.kind !== "dry_run" && !fired?.acceptsTriggers;
     const text = isChecked ? await table.check(fired !== undefined) : undefined;
     const errors: Warning[] = text === undefined ? [] : [{ code: "target_differs", text }];
-    if (errors.length > 0 && table.write === undefined) return this.parts.results.fail(table.due.table, errors);
+    if (errors.length > 0 && table.write === undefined) {
+      return this.parts.results.fail(table.due.table, errors);
+    }
     this.#end(table, await table.toResult(countDeleted(this.#plans, table.due.rows.input)), errors);
   }
 
-  #end({ due: { table } }: SyncedTable, result: TableResult, errors: readonly Warning[] = []): void {
+  #end(
+    { due: { table } }: SyncedTable,
+    result: TableResult,
+    errors: readonly Warning[] = [],
+  ): void {
     const { results, report, synced } = this.parts;
     const earlier = this.attempt.unconfirmed?.get(table);
     const rows = earlier?.rows ?? 0;
@@ -156,17 +183,24 @@ export class SyncGroup implements Group {
 
   #fail({ due: { table }, errors, dead, refusal = "see the dlq" }: SyncedTable): void {
     const { results } = this.parts;
-    const reason = `${dead === 1 ? "1 of its rows is" : `${dead} of its rows are`} refused: ${refusal}`;
+    const reason = `${
+      dead === 1 ? "1 of its rows is" : `${dead} of its rows are`
+    } refused: ${refusal}`;
     results.fail(table, errors, { dead, ...dead > 0 && { reason } });
-    if (dead > 0) results.warn("target_not_written", `${subjectOf(table)} is left as it was, since ${reason}`);
+    if (dead > 0) {
+      results.warn("target_not_written", `${subjectOf(table)} is left as it was, since ${reason}`);
+    }
   }
 
   /** After a lost commit, a second comparison shows what the target has. Any other error is narrowed down to the tables that foreign keys join. */
   async #retry(tables: readonly SyncedTable[], { state, errors }: Ending): Promise<void> {
-    const isLost = state === "unknown" || errors.some(({ failureKind }) => failureKind === "no_answer");
+    const isLost = state === "unknown" ||
+      errors.some(({ failureKind }) => failureKind === "no_answer");
     if (isLost && this.attempt.unconfirmed === undefined) {
       const unconfirmed = new Map<SnapshotTable, TableResult>();
-      for (const it of state === "unknown" ? tables : []) unconfirmed.set(it.due.table, await it.toResult());
+      for (const it of state === "unknown" ? tables : []) {
+        unconfirmed.set(it.due.table, await it.toResult());
+      }
       return this.#add(tables, { unconfirmed });
     }
     const isEqual = ({ difference }: SyncedTable): boolean => difference.kind === "equal";
@@ -174,9 +208,13 @@ export class SyncGroup implements Group {
     const rest = tables.filter((it) => open.some((group) => group.includes(it)));
     for (const table of tables) if (!rest.includes(table)) this.#end(table, EQUAL);
     if (errors.length === 0) return this.#add(rest, { isWhole: false });
-    if (open.length > 1 && !isLost) return open.forEach((group) => this.#add(group, { isWhole: false }));
+    if (open.length > 1 && !isLost) {
+      return open.forEach((group) => this.#add(group, { isWhole: false }));
+    }
     // MySQL finds a conflict with a kept row only at the end, where it makes no dead letter.
-    if (!isLost && rest.some(({ write }) => typeof write === "object")) return this.#add(rest, { isWhole: true });
+    if (!isLost && rest.some(({ write }) => typeof write === "object")) {
+      return this.#add(rest, { isWhole: true });
+    }
     for (const table of rest) {
       if (isEqual(table)) this.#end(table, EQUAL);
       else this.parts.results.fail(table.due.table, errors);
@@ -185,7 +223,9 @@ export class SyncGroup implements Group {
 
   #add(tables: readonly SyncedTable[], attempt: Attempt): void {
     if (tables.length === 0) return;
-    this.retries.push(new SyncGroup(this.parts, tables.map(({ due }) => due), { ...this.attempt, ...attempt }));
+    this.retries.push(
+      new SyncGroup(this.parts, tables.map(({ due }) => due), { ...this.attempt, ...attempt }),
+    );
   }
 
   #plansOf(stageId: string): readonly TablePlan[] {
@@ -193,6 +233,7 @@ export class SyncGroup implements Group {
   }
 
   #tableOf({ input }: TablePlan): SyncedTable {
-    return this.units.find(({ due }) => due.rows.input.metadata === input?.metadata) ?? this.units[0]!;
+    return this.units.find(({ due }) => due.rows.input.metadata === input?.metadata) ??
+      this.units[0]!;
   }
 }

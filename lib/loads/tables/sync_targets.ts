@@ -24,7 +24,9 @@ export class SyncTargets {
       this.#unclaimed.set(stageId, new Map(listed.map((it) => [it.name, it])));
     }
     this.claim(stageId, names);
-    return names.length === 0 ? [] : await sinks.use(stageId, (sink, signal) => sink.hold(names, signal));
+    return names.length === 0
+      ? []
+      : await sinks.use(stageId, (sink, signal) => sink.hold(names, signal));
   }
 
   claim(stageId: string, names: readonly string[]): void {
@@ -32,19 +34,31 @@ export class SyncTargets {
   }
 
   /** A read of the target is not retried. After its failure, the table is replaced, and that waits for an outage. */
-  toComparable(stageId: string, name: string, definition: TableDefinition, { metadata }: InputTable): ComparableTarget {
+  toComparable(
+    stageId: string,
+    name: string,
+    definition: TableDefinition,
+    { metadata }: InputTable,
+  ): ComparableTarget {
     const { sinks, job } = this.parts;
     const sink = sinks.all.get(stageId) as JobSink;
     return {
       ...definition,
       describe: (shape) =>
-        sink.run(job.signal, (step, signal) => step.withReplica((it) => it.describe(metadata, shape, signal, name))),
-      read: (task) => sink.run(job.signal, (step, signal) => step.withReplica((it) => task(it.reader(signal)))),
+        sink.run(
+          job.signal,
+          (step, signal) => step.withReplica((it) => it.describe(metadata, shape, signal, name)),
+        ),
+      read: (task) =>
+        sink.run(job.signal, (step, signal) => step.withReplica((it) => task(it.reader(signal)))),
     };
   }
 
   /** Returns a target of the table that has old rows, unless one of its targets is among `filled`. Throws Refusal. */
-  async findUnwritten({ metadata }: InputTable, filled: ReadonlySet<string>): Promise<string | undefined> {
+  async findUnwritten(
+    { metadata }: InputTable,
+    filled: ReadonlySet<string>,
+  ): Promise<string | undefined> {
     const { source, sinks } = this.parts;
     const tables = [{ metadata, shape: NO_SHAPE, isTransformed: true }];
     let found: string | undefined;
@@ -52,7 +66,9 @@ export class SyncTargets {
       const plan = await sinks.use(stage.id, (sink, signal) => sink.plan({ tables }, signal));
       for (const { name } of plan.tables) {
         if (filled.has(name)) return undefined;
-        const hasRows = isDatabase(stage) ? await this.#hasRows(stage.id, name) : this.#unclaimed.get(stage.id)?.has(name);
+        const hasRows = isDatabase(stage)
+          ? await this.#hasRows(stage.id, name)
+          : this.#unclaimed.get(stage.id)?.has(name);
         if (hasRows) found ??= name;
       }
     }
@@ -60,7 +76,10 @@ export class SyncTargets {
   }
 
   async #hasRows(stageId: string, name: string): Promise<boolean> {
-    const counts = await this.parts.sinks.use(stageId, (sink, signal) => sink.withLoads((it) => it.countRows([name], 1), signal));
+    const counts = await this.parts.sinks.use(
+      stageId,
+      (sink, signal) => sink.withLoads((it) => it.countRows([name], 1), signal),
+    );
     return counts?.[0] !== 0;
   }
 }

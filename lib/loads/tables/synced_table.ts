@@ -2,7 +2,12 @@
 import { messageOf } from "../../base/mod.ts";
 import { countRows } from "../../databases/tables/cursor_queries.ts";
 import { type Scan, subjectOf } from "../../databases/tables/snapshot.ts";
-import { type ComparableTarget, type Difference, TableComparison, UNKNOWN } from "../../databases/tables/table_difference.ts";
+import {
+  type ComparableTarget,
+  type Difference,
+  TableComparison,
+  UNKNOWN,
+} from "../../databases/tables/table_difference.ts";
 import type { TablePatch } from "../../steps/mod.ts";
 import type { Batch } from "../group.ts";
 import { compareStepped, traceWay, type Way } from "./stepped_columns.ts";
@@ -24,7 +29,9 @@ export class SyncedTable extends TableUnit {
   override async *read(): AsyncGenerator<Batch> {
     const { write, difference, due: { task, rows } } = this;
     const conditions = difference.kind === "rows" ? difference.conditions : [];
-    const scans = write === "whole" ? [this.#whole] : conditions.map((where) => ({ ...this.#whole, where }));
+    const scans = write === "whole"
+      ? [this.#whole]
+      : conditions.map((where) => ({ ...this.#whole, where }));
     if (scans.length > 0) yield* this.guard(readScans(task.load.id, rows, scans));
   }
 
@@ -34,7 +41,9 @@ export class SyncedTable extends TableUnit {
       ? () => compareStepped(parts, way, rows.read({ ...this.#whole }), target, maxKeys)
       : undefined;
     const subject = `${subjectOf(table)} is replaced, since it cannot be compared`;
-    this.difference = await this.#withComparison(subject, (it) => it.findDifference(maxKeys, findStepped)) ?? UNKNOWN;
+    this.difference =
+      await this.#withComparison(subject, (it) => it.findDifference(maxKeys, findStepped)) ??
+        UNKNOWN;
   }
 
   /** Call it after the commit. Returns how the target differs from what was written. */
@@ -45,7 +54,10 @@ export class SyncedTable extends TableUnit {
     const checksAll = hasFiredTriggers || (write === "whole" && !target?.isCreated);
     if (!checksAll && write === undefined) return undefined;
     const subject = `the new rows of ${subjectOf(table)} cannot be compared`;
-    return await this.#withComparison(subject, (it) => checksAll ? it.checkTable() : it.checkRows(keys));
+    return await this.#withComparison(
+      subject,
+      (it) => checksAll ? it.checkTable() : it.checkRows(keys),
+    );
   }
 
   /** `deleted`: the old rows of its targets, in a dry run. */
@@ -69,13 +81,18 @@ export class SyncedTable extends TableUnit {
   }
 
   /** An error is a warning if the snapshot survives it. */
-  async #withComparison<T>(subject: string, task: (comparison: TableComparison) => Promise<T>): Promise<T | undefined> {
+  async #withComparison<T>(
+    subject: string,
+    task: (comparison: TableComparison) => Promise<T>,
+  ): Promise<T | undefined> {
     const { parts: { job, results }, due: { snapshot, table, rows }, way, target } = this;
     if (table.rows === undefined || way === undefined || target === undefined) return undefined;
     let result: T | undefined;
     try {
       await table.lock?.();
-      result = await task(new TableComparison(table.rows, way.plain, target)).finally(() => rows.skipRest());
+      result = await task(new TableComparison(table.rows, way.plain, target)).finally(() =>
+        rows.skipRest()
+      );
     } catch (error) {
       job.signal.throwIfAborted();
       await snapshot.reset().catch(() => Promise.reject(error));

@@ -8,14 +8,23 @@ import type { LoadPart, TableLoad } from "../../steps/mod.ts";
 import type { Batch } from "../group.ts";
 
 /** The rows of these scans change no position. */
-export async function* readScans(id: string, rows: TableRows, scans: readonly Scan[]): AsyncGenerator<Batch> {
+export async function* readScans(
+  id: string,
+  rows: TableRows,
+  scans: readonly Scan[],
+): AsyncGenerator<Batch> {
   for (const scan of scans) {
     for await (const { records } of rows.read(scan)) yield toBatch(id, records);
   }
 }
 
 /** The entry follows the rows, so that the next run continues after a failure. `isUnique`: no two rows have the same cursor. */
-export async function* readInOrder(id: string, rows: TableRows, scan: Scan, isUnique: boolean): AsyncGenerator<Batch> {
+export async function* readInOrder(
+  id: string,
+  rows: TableRows,
+  scan: Scan,
+  isUnique: boolean,
+): AsyncGenerator<Batch> {
   let before: { next?: Cursor } = {};
   for await (const { records, cursorAt } of rows.read(scan, true)) {
     const own: typeof before = {};
@@ -25,13 +34,19 @@ export async function* readInOrder(id: string, rows: TableRows, scan: Scan, isUn
       const position = cursorAt(count - 1);
       const next = count < records.length ? cursorAt(count) : own.next;
       // A position among equal cursors would skip the rest of them.
-      return isUnique || (next !== undefined && `${next}` !== `${position}`) ? { ...load, position } : load;
+      return isUnique || (next !== undefined && `${next}` !== `${position}`)
+        ? { ...load, position }
+        : load;
     });
   }
 }
 
 /** A part can be kept until the end of the job, so only `onSettled` may hold the records. */
-export function toBatch(id: string, records: SourceRecords, onSettled: LoadPart<TableLoad>["onSettled"] = keep): Batch {
+export function toBatch(
+  id: string,
+  records: SourceRecords,
+  onSettled: LoadPart<TableLoad>["onSettled"] = keep,
+): Batch {
   const part: LoadPart<TableLoad> = { id, count: records.length, onSettled, stampOf: stampAt };
   return { records, part };
 }

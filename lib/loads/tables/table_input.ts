@@ -6,7 +6,13 @@ import { toEntry } from "../../databases/tables/stored_entry.ts";
 import { checkSync } from "../../databases/tables/table_rules.ts";
 import { rulesOf, type TableOffer } from "../../databases/tables/table_source.ts";
 import { StepRecord } from "../../model/record/mod.ts";
-import { type Advice, type EarlierProgress, type Offer, PermanentError, type TableLoad } from "../../steps/mod.ts";
+import {
+  type Advice,
+  type EarlierProgress,
+  type Offer,
+  PermanentError,
+  type TableLoad,
+} from "../../steps/mod.ts";
 import type { Group, Input } from "../group.ts";
 import type { LoadParts } from "../parts.ts";
 import { KeyReplay } from "./key_replay.ts";
@@ -34,7 +40,10 @@ export class TableInput implements Input {
   async *survey(given: Offer): AsyncGenerator<Group> {
     const { job, source, list, report } = this.parts;
     const offer = this.#offer = given as TableOffer;
-    const rules = rulesOf(offer.options, offer.context.mode, { ...source.rules, timeoutMs: job.timeoutMs });
+    const rules = rulesOf(offer.options, offer.context.mode, {
+      ...source.rules,
+      timeoutMs: job.timeoutMs,
+    });
     if (rules.form === "whole") {
       await using cleanUp = new AsyncDisposableStack();
       const snapshot = await offer.database.open(rules, cleanUp);
@@ -44,7 +53,10 @@ export class TableInput implements Input {
     checkRules(offer, rules);
     await list?.open((earlier) => convert(earlier, rules.advice));
     if (list !== undefined && job.input.kind === "replay") {
-      this.#replay ??= new KeyReplay(list.kept, await Array.fromAsync(job.input.read(), (it) => new StepRecord(it.record)));
+      this.#replay ??= new KeyReplay(
+        list.kept,
+        await Array.fromAsync(job.input.read(), (it) => new StepRecord(it.record)),
+      );
     }
     const results = new TableResults(report, offer, rules, this.#ended);
     const parts = { ...this.parts, rules, results, targets: this.#targets, synced: this.#synced };
@@ -71,7 +83,10 @@ export class TableInput implements Input {
 
   /** A sync can fail for a row that refers to a new one of a table with a cursor, so its retries come last. */
   *#divide(parts: SyncParts, due: readonly DueTable[]): Generator<Group> {
-    const { synced, listed = [] } = Object.groupBy(due, ({ method }) => method.kind === "sync" ? "synced" : "listed");
+    const { synced, listed = [] } = Object.groupBy(
+      due,
+      ({ method }) => method.kind === "sync" ? "synced" : "listed",
+    );
     const sync = synced && new SyncGroup(parts, synced);
     if (sync) yield sync;
     while (listed.length > 0) {
@@ -92,18 +107,30 @@ function checkRules({ options, context }: TableOffer, rules: TableRules): void {
   const problem = rules.hasSeveralTables || rules.syncs ? undefined : whyNotPolled(options);
   if (problem !== undefined) throw new PermanentError(problem);
   if (rules.overlapMs > 0 && !rules.updates) {
-    throw new PermanentError(`${rules.advice.options.overlap} would write rows twice; give each sink a key, or remove it`);
+    throw new PermanentError(
+      `${rules.advice.options.overlap} would write rows twice; give each sink a key, or remove it`,
+    );
   }
   checkSync(rules, context.mode);
 }
 
-function warnOfStale({ rules, results, targets, synced }: SyncParts, { tables, skipped }: Snapshot): void {
-  const others = tables.filter((it) => !synced.has(results.idOf(it))).map((it) => results.nameOf(it));
-  const names = findStale(targets.unclaimed, rules.selection, [...others, ...skipped.map(({ sqlName }) => sqlName)]);
+function warnOfStale(
+  { rules, results, targets, synced }: SyncParts,
+  { tables, skipped }: Snapshot,
+): void {
+  const others = tables.filter((it) => !synced.has(results.idOf(it))).map((it) =>
+    results.nameOf(it)
+  );
+  const names = findStale(targets.unclaimed, rules.selection, [
+    ...others,
+    ...skipped.map(({ sqlName }) => sqlName),
+  ]);
   if (names.length === 0) return;
   results.warn(
     "target_layout",
-    `no table of the source fills ${names.join(", ")} in the target; remove what is stale, unless another job writes to it`,
+    `no table of the source fills ${
+      names.join(", ")
+    } in the target; remove what is stale, unless another job writes to it`,
   );
 }
 

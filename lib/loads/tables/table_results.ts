@@ -22,7 +22,9 @@ export class TableResults {
   ) {}
 
   idOf({ name }: SnapshotTable): string {
-    return this.rules.hasSeveralTables ? loadIdOf("table", JSON.stringify([name?.schema, name?.name])) : ONLY_ID;
+    return this.rules.hasSeveralTables
+      ? loadIdOf("table", JSON.stringify([name?.schema, name?.name]))
+      : ONLY_ID;
   }
 
   nameOf({ name }: SnapshotTable): string {
@@ -38,9 +40,15 @@ export class TableResults {
     const { redact = String } = this.offer.context;
     const subject = redact(subjectOf(table));
     this.ended.add(this.idOf(table));
-    for (const error of errors) this.report.addError({ ...error, subject, text: `${subject}: ${redact(error.text)}` });
+    for (const error of errors) {
+      this.report.addError({ ...error, subject, text: `${subject}: ${redact(error.text)}` });
+    }
     const reason = errors[0]?.text ?? result.reason;
-    this.report.addResult({ name: this.nameOf(table), ...result, ...reason && { reason: redact(reason) } });
+    this.report.addResult({
+      name: this.nameOf(table),
+      ...result,
+      ...reason && { reason: redact(reason) },
+    });
   }
 
   fail(table: SnapshotTable, errors: readonly Warning[], counts: Partial<TableResult> = {}): void {

@@ -7,7 +7,13 @@ import type { Snapshot, SnapshotTable } from "../../databases/tables/snapshot.ts
 import { alignEntry } from "../../databases/tables/stored_entry.ts";
 import { type Change, findChange, type TableFacts } from "../../databases/tables/table_change.ts";
 import { metadataOf, TableRows } from "../../databases/tables/table_rows.ts";
-import { chooseMethod, findColumns, hasName, type Method, tickOf } from "../../databases/tables/table_rules.ts";
+import {
+  chooseMethod,
+  findColumns,
+  hasName,
+  type Method,
+  tickOf,
+} from "../../databases/tables/table_rules.ts";
 import type { TableOffer } from "../../databases/tables/table_source.ts";
 import { hidesAny } from "../../engine/catalog/mod.ts";
 import { PermanentError, type TableLoad } from "../../steps/mod.ts";
@@ -27,7 +33,6 @@ const SHORT_WAIT_MS = 2_000;
 /** The locks of a survey are released after so many tables, since a server has a limited number. */
 const LOCKED_TABLES = 20;
 
-
 export class TableSurvey implements AsyncDisposable {
   /** The latest one. */
   snapshot!: Snapshot;
@@ -37,7 +42,11 @@ export class TableSurvey implements AsyncDisposable {
   /** The tables whose targets differ from what the last run has left, by the ids of their entries. */
   readonly #targets = new Map<string, "empty" | "changed">();
 
-  constructor(private readonly parts: TableParts, private readonly offer: TableOffer, private readonly replay: KeyReplay | undefined) {
+  constructor(
+    private readonly parts: TableParts,
+    private readonly offer: TableOffer,
+    private readonly replay: KeyReplay | undefined,
+  ) {
     this.#loads = new Map(parts.list?.kept.list.ofKind("table").map((it) => [it.id, it]));
   }
 
@@ -57,7 +66,9 @@ export class TableSurvey implements AsyncDisposable {
       change?.newest ? { ...change, newest: change.newest } : []
     );
     const safe = new Map(moving.map((it) => [signatureOf(it), it.newest]));
-    if (moving.length === 0 || input.kind === "dry_run") return yield await this.#prepare(first, safe);
+    if (moving.length === 0 || input.kind === "dry_run") {
+      return yield await this.#prepare(first, safe);
+    }
     const version = await this.snapshot.readVersion?.();
     await this.snapshot.end();
     const ticks = moving.map((it) => tickOf(it.known.queries.order, it.newest, clock.wall()));
@@ -70,7 +81,9 @@ export class TableSurvey implements AsyncDisposable {
     if (reason === undefined) return yield await this.#prepare(second, safe);
     const others = second.filter((it) => !needsWait(it));
     if (others.some(({ change }) => change?.newest)) {
-      results.note("a transaction is still open in the source, so the next run reads the new rows again");
+      results.note(
+        "a transaction is still open in the source, so the next run reads the new rows again",
+      );
     }
     yield await this.#prepare(others, new Map());
     if (others.length === second.length) return;
@@ -191,7 +204,10 @@ export class TableSurvey implements AsyncDisposable {
       if (text !== undefined) results.fail(table, [results.describe(new PermanentError(text))]);
       if (method.kind !== "cursor" || list === undefined) continue;
       const columns = method.cursor.map(({ name }) => name);
-      list.kept.hasHiddenValues ||= hidesAny(spec, stage.id, { metadata: metadataOf(table), columns });
+      list.kept.hasHiddenValues ||= hidesAny(spec, stage.id, {
+        metadata: metadataOf(table),
+        columns,
+      });
     }
     return chosen.filter(({ table }) => !results.has(table));
   }
@@ -222,7 +238,10 @@ export class TableSurvey implements AsyncDisposable {
     }
   }
 
-  async #prepare(surveyed: readonly Surveyed[], safe: ReadonlyMap<string, Cursor>): Promise<DueTable[]> {
+  async #prepare(
+    surveyed: readonly Surveyed[],
+    safe: ReadonlyMap<string, Cursor>,
+  ): Promise<DueTable[]> {
     const { snapshot, parts: { job, results } } = this;
     const due: DueTable[] = [];
     for (const it of surveyed) {
@@ -235,7 +254,9 @@ export class TableSurvey implements AsyncDisposable {
         const task = await this.#planTask(it, change && safe.get(signatureOf(change)));
         if (task === undefined) return;
         const where = task.scans.map((scan) => `(${scan.where})`).join(" or ") || "false";
-        const count = job.input.kind === "dry_run" && method.kind !== "sync" ? await countRows(snapshot, table, where) : undefined;
+        const count = job.input.kind === "dry_run" && method.kind !== "sync"
+          ? await countRows(snapshot, table, where)
+          : undefined;
         const rows = new TableRows(table, await table.prepare(task.scans));
         due.push({ snapshot, table, method, task, rows, count });
       });
@@ -304,4 +325,3 @@ function signatureOf(
 function needsWait({ method, change }: Surveyed): boolean {
   return method.key.length === 0 && change?.newest !== undefined;
 }
-

@@ -1,7 +1,12 @@
 /** What a run does with one table: its scans, and how they change its entry. */
 import type { Cursor } from "../../databases/tables/cursor.ts";
 import { type Scan, type SnapshotTable, subjectOf } from "../../databases/tables/snapshot.ts";
-import { type Change, describeTable, refuseRepeated, type TableFacts } from "../../databases/tables/table_change.ts";
+import {
+  type Change,
+  describeTable,
+  refuseRepeated,
+  type TableFacts,
+} from "../../databases/tables/table_change.ts";
 import type { TableRows } from "../../databases/tables/table_rows.ts";
 import { findColumns, type Method } from "../../databases/tables/table_rules.ts";
 import { PermanentError, type TableLoad } from "../../steps/mod.ts";

@@ -2,20 +2,33 @@
 import { refuseExposed } from "../../databases/changes/exposed_tables.ts";
 import { CatalogChanged } from "../../databases/changes/ports.ts";
 import { refuseSkipped } from "../../databases/changes/selection.ts";
-import { type Scan, type Snapshot, subjectOf, type TableRules } from "../../databases/tables/snapshot.ts";
+import {
+  type Scan,
+  type Snapshot,
+  subjectOf,
+  type TableRules,
+} from "../../databases/tables/snapshot.ts";
 import { TableRows } from "../../databases/tables/table_rows.ts";
 import { requireColumns } from "../../databases/tables/table_rules.ts";
 import type { TableOffer } from "../../databases/tables/table_source.ts";
 import { PermanentError } from "../../steps/mod.ts";
 import { type Batch, type Group, Unit } from "../group.ts";
 
-export async function surveyWhole(offer: TableOffer, snapshot: Snapshot, { advice }: TableRules): Promise<Group> {
+export async function surveyWhole(
+  offer: TableOffer,
+  snapshot: Snapshot,
+  { advice }: TableRules,
+): Promise<Group> {
   const { context, options: { cursor = [] } } = offer;
   refuseSkipped(snapshot.skipped);
   await refuseExposed(context, snapshot.tables.map((it) => ({ ...it, key: [] })), []);
   const scans = new Map<TableRows, Scan>();
   for (const table of snapshot.tables) {
-    const columns = requireColumns(table, table.hasOwnOrder ? [] : [...cursor, ...table.key], advice);
+    const columns = requireColumns(
+      table,
+      table.hasOwnOrder ? [] : [...cursor, ...table.key],
+      advice,
+    );
     const scan = { where: "true", order: [...new Set(columns)] };
     scans.set(new TableRows(table, await table.prepare([scan])), scan);
   }
@@ -30,7 +43,11 @@ export async function surveyWhole(offer: TableOffer, snapshot: Snapshot, { advic
 }
 
 class WholeTables extends Unit {
-  constructor(private readonly offer: TableOffer, private readonly snapshot: Snapshot, private readonly scans: Map<TableRows, Scan>) {
+  constructor(
+    private readonly offer: TableOffer,
+    private readonly snapshot: Snapshot,
+    private readonly scans: Map<TableRows, Scan>,
+  ) {
     super();
   }
 
@@ -53,7 +70,9 @@ class WholeTables extends Unit {
         const cause = error instanceof CatalogChanged
           ? "it was altered or truncated after the job had started; run the job again"
           : database.toError(error).message;
-        throw new PermanentError(`reading ${subjectOf(table)} failed after ${count} rows: ${cause}`);
+        throw new PermanentError(
+          `reading ${subjectOf(table)} failed after ${count} rows: ${cause}`,
+        );
       }
     }
   }

@@ -27,7 +27,15 @@ export type { Backlog, KeptKeys, KeyLimits, SharedKeys, TakeKey } from "./keys.t
 export type { Offer } from "./loads.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./push.ts";
-export type { JobOutput, ListedTarget, LoadRow, LoadSession, LoadTable, TableLink, TargetMethods } from "./target.ts";
+export type {
+  JobOutput,
+  ListedTarget,
+  LoadRow,
+  LoadSession,
+  LoadTable,
+  TableLink,
+  TargetMethods,
+} from "./target.ts";
 
 export type SourceCapabilities = {
   changes: Changes;

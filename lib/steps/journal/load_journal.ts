@@ -1,5 +1,11 @@
 /** What a load shares with its sinks. A SQL sink uses it to write rows and their entries in one transaction. */
-import { DONE, type RecordList, rejected, type StepRecord, type StepResult } from "../../model/record/mod.ts";
+import {
+  DONE,
+  type RecordList,
+  rejected,
+  type StepRecord,
+  type StepResult,
+} from "../../model/record/mod.ts";
 import type { LoadSession } from "../capabilities/target.ts";
 import { type FileLoad, type LoadRules, newTarget, parseStamp, STAMP_KEY } from "../loads.ts";
 import { addRanges, overlaps } from "../ranges.ts";
@@ -92,7 +98,10 @@ export class LoadJournal {
   }
 
   #fillGaps({ count, recordAt }: WrittenRecords): ListChange {
-    const stamps = Array.from({ length: count }, (_, i) => parseStamp(recordAt(i).metadata.get(STAMP_KEY)) ?? []).flat();
+    const stamps = Array.from(
+      { length: count },
+      (_, i) => parseStamp(recordAt(i).metadata.get(STAMP_KEY)) ?? [],
+    ).flat();
     const loads = [...Map.groupBy(stamps, ({ id }) => id)].flatMap(([id, own]): FileLoad | [] => {
       const load = this.list.get(id);
       if (load?.kind !== "file") return [];

@@ -1,7 +1,15 @@
 /** Knows which records of a job are finished, and what that changes in their entries. */
 import type { StepRecord } from "../../model/record/mod.ts";
 import type { Load, LoadPart } from "../loads.ts";
-import { addRanges, clip, gapsOf, overlaps, type Range, type Ranges, sizeOfRanges } from "../ranges.ts";
+import {
+  addRanges,
+  clip,
+  gapsOf,
+  overlaps,
+  type Range,
+  type Ranges,
+  sizeOfRanges,
+} from "../ranges.ts";
 import type { ListChange } from "./load_list.ts";
 
 /** The records of the part have the numbers above `base`. */

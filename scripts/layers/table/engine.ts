@@ -65,7 +65,10 @@ export const ENGINE: Layers = {
           "replication/letters",
         ],
       },
-      services: { purpose: "Load balancing and calls of services", folders: ["wire", "routing", "keys"] },
+      services: {
+        purpose: "Load balancing and calls of services",
+        folders: ["wire", "routing", "keys"],
+      },
       dead_letters: {
         purpose: "Records that failed for good: list, search, replay, discard",
         folders: ["wire", "routing", "store", "search"],

@@ -41,7 +41,8 @@ export async function testChanges(t: Deno.TestContext, from: Open, to: Open): Pr
         "c: replaced, 3 rows",
         "1 other table is equal",
       ];
-      assert.deepEqual((await sync(0, "--dry-run")).lines, lines);
+      const planned = lines.with(2, "c: replaced, 3 rows, deletes 2 old rows");
+      assert.deepEqual((await sync(0, "--dry-run")).lines, planned);
       const second = await sync();
       assert.deepEqual(second.lines, lines);
       assert.match(second.out, /copy: 10 accepted: 10 delivered/);

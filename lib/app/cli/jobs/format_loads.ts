@@ -18,6 +18,11 @@ function describe(load: LoadResult, isTable: boolean): string {
   if (action === "synced") return String(counts);
   if (action === "unchanged" && isTable) return "no new rows";
   const hasRows = rows !== undefined && (rows > 0 || !["unchanged", "failed"].includes(action));
-  const parts = [action, hasRows && formatCount(rows, "row"), dead && `${dead} dead`, !counts && deleted && `deletes ${formatCount(deleted, "old row")}`];
+  const parts = [
+    action,
+    hasRows && formatCount(rows, "row"),
+    dead && `${dead} dead`,
+    !counts && deleted && `deletes ${formatCount(deleted, "old row")}`,
+  ];
   return parts.filter(Boolean).join(", ") + (counts ? ` (${counts})` : "");
 }

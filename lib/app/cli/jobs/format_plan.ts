@@ -31,7 +31,9 @@ const ACTIONS: Readonly<Record<TablePlan["action"], string>> = {
 };
 
 export function plannedTables(plans: readonly SinkPlan[]): PlannedTable[] {
-  const all = plans.flatMap(({ tables, oldRows }) => tables.map((it) => ({ ...it, deleted: oldRows?.get(it.name) })));
+  const all = plans.flatMap(({ tables, oldRows }) =>
+    tables.map((it) => ({ ...it, deleted: oldRows?.get(it.name) }))
+  );
   return all.map(({ input, name, action, deleted, columns }) => {
     const types = new Map(input?.shape.fields.map((it) => [it.name, shortTypeName(it.type)]));
     return {

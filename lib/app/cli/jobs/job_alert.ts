@@ -36,7 +36,9 @@ export async function postFailure(
 
 /** Calls `alerts.heartbeat_url` after a job has succeeded, so that its receiver notices a night without one. */
 export async function sendHeartbeat(invocation: Invocation, io: Io): Promise<void> {
-  const url = invocation.dryRun || invocation.flagValues.has("print") ? undefined : findSettings(invocation, io)?.heartbeatUrl;
+  const url = invocation.dryRun || invocation.flagValues.has("print")
+    ? undefined
+    : findSettings(invocation, io)?.heartbeatUrl;
   const failure = url && await callReceiver(url, undefined, { timers: io.timers });
   if (failure) io.err(`warning: cannot call alerts.heartbeat_url: ${failure.reason}\n`);
 }

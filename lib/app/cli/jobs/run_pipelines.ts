@@ -288,9 +288,7 @@ function printPlan(
 ): void {
   const { kind, plans, loads } = result;
   const tables = plannedTables(plans);
-  const last = kind === "finished"
-    ? "dry run: nothing was written"
-    : "dry run: the job would fail";
+  const last = kind === "finished" ? "dry run: nothing was written" : "dry run: the job would fail";
   const format = () =>
     [...result.syncs ? [] : formatPlan(tables), ...formatLoads(loads, !result.hasFiles), last].join(
       "\n",
@@ -329,7 +327,8 @@ function printOutcome(
     specs.some(printsRecords) ? withoutStdout(io) : io,
     invocation,
     { ...outcomeOf(result, problems), pipelines, ...loads && { loads } },
-    () => [...formatLoads(result.hasTables ? loads : []), ...pipelines.map(formatCounts)].join("\n"),
+    () =>
+      [...formatLoads(result.hasTables ? loads : []), ...pipelines.map(formatCounts)].join("\n"),
   );
 }
 

@@ -10,7 +10,12 @@ import {
   OpenFile,
   readState,
 } from "../../../formats/files/open_file.ts";
-import { type ListedFile, type Listing, loadedUpTo, newFileLoad } from "../../../formats/files/listing.ts";
+import {
+  type ListedFile,
+  type Listing,
+  loadedUpTo,
+  newFileLoad,
+} from "../../../formats/files/listing.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";
 import type { EarlierProgress, FileLoad } from "../../../steps/loads.ts";
 import { PermanentError, startsAfresh, type StepContext } from "../../../steps/step.ts";

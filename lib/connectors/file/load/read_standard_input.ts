@@ -98,7 +98,10 @@ export async function listStandardInput(
   cleanUp: AsyncDisposableStack,
 ): Promise<Listing> {
   const content = await cleanUp.use(new SpooledFiles(context.spoolDir)).add(partsOf(input));
-  return { files: await listWhole([{ name: NAME, content }]), ending: endingOf(input.state, options, false) };
+  return {
+    files: await listWhole([{ name: NAME, content }]),
+    ending: endingOf(input.state, options, false),
+  };
 }
 
 export async function* partsOf(input: InputStream): AsyncGenerator<Uint8Array> {

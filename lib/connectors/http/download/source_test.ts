@@ -2,9 +2,12 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { gzipSync } from "node:zlib";
+import { messageOf } from "../../../base/mod.ts";
 import { systemClock } from "../../../base/system.ts";
 import { openSource } from "../../../engine/catalog/open_step.ts";
-import { SourceRun, testContext } from "../../../steps/fixtures_test.ts";
+import { readOffer } from "../../../loads/fixtures_test.ts";
+import type { SourceRecord } from "../../../model/record/mod.ts";
+import { testContext } from "../../../steps/fixtures_test.ts";
 import { zipOf } from "../../../formats/xlsx/fixtures_test.ts";
 import { StageNotices } from "../../../steps/stage_notices.ts";
 import { DOWNLOAD } from "./source.ts";
@@ -50,14 +53,18 @@ function answer(body: string | Buffer, headers = "", status = 200): Buffer {
 async function download(url: string, options: object = {}): Promise<Result> {
   const status = new StageNotices(systemClock, {});
   const context = testContext({ status, mode: { kind: "whole_job", job: {} } });
-  const run = new SourceRun(openSource(DOWNLOAD, { url, detectTypes: true, ...options }, context));
-  await run.finished;
+  const records: SourceRecord[] = [];
+  const source = openSource(DOWNLOAD, { url, detectTypes: true, ...options }, context);
+  const error = await readOffer(source, { onBatch: (it) => records.push(...it) }).then(
+    () => "",
+    messageOf,
+  );
   return {
-    rows: run.payloads,
-    files: run.records.map(({ metadata }) => metadata?.get("file")),
-    rejected: run.records.flatMap(({ error }) => error ?? []).join(),
+    rows: records.map(({ payload }) => Buffer.from(payload).toString()),
+    files: records.map(({ metadata }) => metadata?.get("file")),
+    rejected: records.flatMap(({ error }) => error ?? []).join(),
     warnings: [...status.warnings].join(),
-    error: (run.error as Error | undefined)?.message ?? "",
+    error,
   };
 }
 

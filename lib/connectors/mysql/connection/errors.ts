@@ -45,7 +45,11 @@ export function unavailable(error: unknown): StepUnavailableError {
     : "";
   return new (isLasting(error) ? PermanentError : StepUnavailableError)({
     text: `MySQL: ${messageOf(error)}${number > 0 ? ` [${number}]` : ""}${remedy}`,
-    failureKind: number === LOCK_TIMEOUT ? "locked" : OF_SERVER.includes(number) ? "server" : undefined,
+    failureKind: number === LOCK_TIMEOUT
+      ? "locked"
+      : OF_SERVER.includes(number)
+      ? "server"
+      : undefined,
   });
 }
 

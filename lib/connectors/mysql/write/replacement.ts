@@ -55,7 +55,9 @@ type Replaced = {
 };
 
 /** `doubts` are the tables that can have hidden keys. `renames` and `retired` are parts of statements. */
-type Staged = Readonly<Record<"doubts" | "renames" | "retired", readonly string[]>> & { readonly client: Client };
+type Staged = Readonly<Record<"doubts" | "renames" | "retired", readonly string[]>> & {
+  readonly client: Client;
+};
 
 export class MysqlReplacement implements Replacement<MysqlColumn> {
   readonly #tables = new Map<string, Replaced>();
@@ -126,7 +128,10 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     const { client, doubts, renames, retired } = await this.#stage().catch((error: unknown) => {
       if (error instanceof PermanentError) throw error;
       const isLost = errorNumber(error) === 0;
-      throw new PermanentError({ ...unavailable(error).data, ...isLost && { failureKind: "no_answer" } });
+      throw new PermanentError({
+        ...unavailable(error).data,
+        ...isLost && { failureKind: "no_answer" },
+      });
     });
     // The commit can take effect without an answer, and the columns then have values.
     this.#undoStatements = [];

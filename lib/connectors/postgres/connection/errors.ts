@@ -53,7 +53,11 @@ export function unavailable(error: unknown): StepUnavailableError {
     : "";
   return new (isLastingState(state) ? PermanentError : StepUnavailableError)({
     text: `PostgreSQL: ${messageOf(error)}${state ? ` [${state}]` : ""}${remedy}`,
-    failureKind: state === LOCK_TIMEOUT ? "locked" : OF_SERVER.test(state ?? "") ? "server" : undefined,
+    failureKind: state === LOCK_TIMEOUT
+      ? "locked"
+      : OF_SERVER.test(state ?? "")
+      ? "server"
+      : undefined,
   });
 }
 

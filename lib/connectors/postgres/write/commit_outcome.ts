@@ -12,14 +12,22 @@ const TRIES = 25;
 const PAUSE_MS = 200;
 
 export async function markTransaction(query: Query): Promise<TransactionMark> {
-  const [mark] = await query<TransactionMark>(`select txid_current()::text as id, ${EPOCH} as epoch`);
+  const [mark] = await query<TransactionMark>(
+    `select txid_current()::text as id, ${EPOCH} as epoch`,
+  );
   return mark as TransactionMark;
 }
 
 /** Returns if the transaction is committed. Throws PermanentError if it is rolled back, and else `error`. */
-export async function recoverCommit(database: Database, { timers }: StepContext, { id, epoch }: TransactionMark, error: unknown): Promise<void> {
+export async function recoverCommit(
+  database: Database,
+  { timers }: StepContext,
+  { id, epoch }: TransactionMark,
+  error: unknown,
+): Promise<void> {
   const { signal } = new AbortController();
-  const select = `select case when ${EPOCH} = $2 then txid_status($1::bigint) else 'unknown' end as status`;
+  const select =
+    `select case when ${EPOCH} = $2 then txid_status($1::bigint) else 'unknown' end as status`;
   let status = isLost(error) ? "in progress" : "aborted";
   for (let i = 0; status === "in progress" && i < TRIES; i++) {
     await sleep(timers, PAUSE_MS);
@@ -34,7 +42,10 @@ export async function recoverCommit(database: Database, { timers }: StepContext,
 /** Returns the error for a transaction that has surely left nothing. */
 export function rolledBack(error: unknown): PermanentError {
   if (error instanceof PermanentError) return error;
-  return new PermanentError({ ...tableError(error).data, ...isLost(error) && { failureKind: "no_answer" } });
+  return new PermanentError({
+    ...tableError(error).data,
+    ...isLost(error) && { failureKind: "no_answer" },
+  });
 }
 
 /** Whether the session has ended. Otherwise the server has refused the statement. */

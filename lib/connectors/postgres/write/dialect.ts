@@ -208,10 +208,14 @@ export class PostgresConnection implements Connection<PostgresColumn> {
       mutesTriggers: () => tables.isMuted,
       check: () => held.run(({ query }) => tables.check(query)),
       commit: async () => {
-        const mark = await held.run(({ query }) => markTransaction(query)).catch((error: unknown) => {
-          throw rolledBack(error);
-        });
-        await held.commit().catch((error: unknown) => recoverCommit(this.#database, this.context, mark, error));
+        const mark = await held.run(({ query }) => markTransaction(query)).catch(
+          (error: unknown) => {
+            throw rolledBack(error);
+          },
+        );
+        await held.commit().catch((error: unknown) =>
+          recoverCommit(this.#database, this.context, mark, error)
+        );
       },
       close: () => held.close(),
     };
@@ -223,7 +227,11 @@ export class PostgresConnection implements Connection<PostgresColumn> {
 }
 
 /** Writes again if a row has come before its parent, and the role can have that key checked at the end. */
-async function writeDeferring<T>(session: PostgresSession, tables: ReplacedTables, body: (session: PostgresSession) => Promise<T>): Promise<T> {
+async function writeDeferring<T>(
+  session: PostgresSession,
+  tables: ReplacedTables,
+  body: (session: PostgresSession) => Promise<T>,
+): Promise<T> {
   if (!tables.mayDefer) return await body(session);
   return await session.attempt(body).catch(async (error: unknown) => {
     if (sqlState(error) !== "23503" || !await tables.deferKeys(session.query)) throw error;

@@ -326,7 +326,9 @@ function fromOf({ isOnly, position }: Target, sqlNames: readonly string[]): stri
 }
 
 function explainChecks(wasTried: boolean, targets: readonly Target[]): string | undefined {
-  if (wasTried) return "the role must own the tables, or needs `grant set on parameter session_replication_role`";
+  if (wasTried) {
+    return "the role must own the tables, or needs `grant set on parameter session_replication_role`";
+  }
   if (!targets.some((it) => it.needsTriggers)) return undefined;
   return "a view, a rule or a deferrable unique key of the replaced tables prevents that";
 }

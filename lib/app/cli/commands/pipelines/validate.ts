@@ -28,8 +28,7 @@ function toData({ file, line, path, message }: ManifestError): ManifestError {
 }
 
 function formatCounts({ counts }: Manifests): string {
-  const parts = Object.entries(counts).filter(([kind, count]) => count > 0 || kind === "Pipeline").map(([kind, count]) =>
-    formatCount(count, kind.toLowerCase())
-  );
+  const parts = Object.entries(counts).filter(([kind, count]) => count > 0 || kind === "Pipeline")
+    .map(([kind, count]) => formatCount(count, kind.toLowerCase()));
   return `valid: ${parts.join(", ")}`;
 }
