@@ -81,7 +81,7 @@ export class FileLayout {
     return new StalePartitions(partitionBy, names, keepPartitions === false);
   }
 
-  /** See `JobSink.listTargets`, and `ObjectStore.list`. */
+  /** See `TargetMethods.listTargets`, and `ObjectStore.list`. */
   async listTargets(
     list: (folder: string, depth: number) => Promise<readonly string[]>,
   ): Promise<ListedTarget[]> {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { testWithMysql } from "../../support/mysql/start.ts";
 import { testSync } from "./cases.ts";
+import { testLostCommits } from "./lost_commits.ts";
 import { mysqlOpener, openPair, openPostgres } from "./pair.ts";
 
 testWithMysql("a sync", async (t, server) => {
@@ -8,6 +9,7 @@ testWithMysql("a sync", async (t, server) => {
   await t.step("within the server", (t) => testSync(t, open, open));
   await t.step("from PostgreSQL", (t) => testSync(t, openPostgres, open));
   await t.step("to PostgreSQL", (t) => testSync(t, open, openPostgres));
+  await t.step("with a lost commit", (t) => testLostCommits(t, open));
 
   await t.step("a key with a null character stops only its table", async () => {
     await using pair = await openPair(open, openPostgres);

@@ -137,12 +137,12 @@ Deno.test("a killed sync leaves the old rows, and one that has waited compares a
   await source.run("delete from a where id = 1; delete from b where id = 1");
   const sql = postgres(target.location, { max: 1 });
   await using _ = { [Symbol.asyncDispose]: () => sql.end() };
-  const startBlocked = async () => {
+  const startBlocked = async (count = 1) => {
     const job = startCopy(folder, [source.location, target.location, "--sync"]);
     await job.close();
     const waiting =
       "select 1 from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
-    await until("the sync waits", async () => (await target.run(waiting))[0]);
+    await until("the sync waits", async () => (await target.run(waiting))[count - 1]);
     return job;
   };
   await sql.unsafe("begin; select from b for key share");
@@ -152,10 +152,13 @@ Deno.test("a killed sync leaves the old rows, and one that has waited compares a
   await sql.unsafe("commit");
   assert.deepEqual(await target.run("select count(*) from a, b"), ["81"]);
 
-  await sql.unsafe("begin; update a set id = 20 where id = 2");
-  const waited = await startBlocked();
+  await sql.unsafe("begin; insert into a values (20)");
+  const first = await startBlocked();
+  const second = await startBlocked(2);
   await sql.unsafe("commit");
-  assert.match((await waited.ended).out, /^a: 1 added, 0 changed, 2 deleted\n/);
+  const ended = await Promise.all([first.ended, second.ended]);
+  assert.deepEqual(ended.map(({ code }) => code), [0, 0]);
+  assert.ok(ended.some(({ out }) => out.startsWith("2 tables are equal")), ended[1].out);
   await pair.assertEqual("select * from a", "select * from b");
 });
 

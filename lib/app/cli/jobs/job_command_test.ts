@@ -117,3 +117,17 @@ Deno.test("only a job that fails posts its problems, without records or password
   assert.doesNotMatch(posts[0]!, /hidden/);
   assert.deepEqual(printed, ["warning: cannot call alerts.url: status 500\n"]);
 });
+
+Deno.test("only a job that succeeds requests the heartbeat", async () => {
+  let count = 0;
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () => new Response(String(++count)),
+  );
+  const { io } = setUp({ CONVEYOR_ALERTS__HEARTBEAT_URL: `http://127.0.0.1:${server.addr.port}/` });
+  for (const exitCode of [1, 0, 3]) {
+    await runJobCommand(failingOn("loss"), io, () => Promise.resolve(exitCode));
+  }
+  await runJobCommand({ ...failingOn("loss"), dryRun: true }, io, () => Promise.resolve(0));
+  assert.equal(count, 1);
+});
