@@ -113,7 +113,6 @@ export class RecordRouter {
   progressError: string | undefined;
   /** Set while the load of the node is measured. */
   onBatchEnded: ((partition: Partition, slice: Slice) => void) | undefined;
-  readonly #options: RecordRouterOptions;
   readonly #repair: StoreRepair;
   readonly #committer: OffsetCommitter;
   readonly #lease: OwnerLease;
@@ -126,9 +125,8 @@ export class RecordRouter {
   #hasResumed = false;
   #calls = new AbortController();
 
-  private constructor(options: RecordRouterOptions, recovered: RecoveredParts) {
+  private constructor(private readonly options: RecordRouterOptions, recovered: RecoveredParts) {
     const { buffer } = recovered;
-    this.#options = options;
     this.buffer = buffer;
     const pausedReads = this.#pausedReads = new PausedReads(buffer);
     const repair = this.#repair = new StoreRepair(options);
@@ -347,11 +345,11 @@ export class RecordRouter {
   }
 
   get nodeId(): NodeId {
-    return this.#options.nodeId;
+    return this.options.nodeId;
   }
 
   get state(): ReplicatedState {
-    return this.#options.plane.localState;
+    return this.options.plane.localState;
   }
 
   /** Reads the copies that this node has of the dead letters of another. */
@@ -393,7 +391,7 @@ export class RecordRouter {
 
   /** Why this node accepts no records. */
   get intakeProblem(): string | undefined {
-    return this.diskProblem?.reason ?? this.#options.admission?.overloadReason();
+    return this.diskProblem?.reason ?? this.options.admission?.overloadReason();
   }
 
   /** Whether this node may call services with its records. */
@@ -442,7 +440,7 @@ export class RecordRouter {
     this.copies.stop();
     this.#lease.stop();
     const { buffer, lateWrites, writer } = this;
-    this.progressError = await storeProgress({ ...this.#options, buffer, lateWrites, writer });
+    this.progressError = await storeProgress({ ...this.options, buffer, lateWrites, writer });
     await this.repeats.stop();
     await this.nodeStart.reportStop();
   }
@@ -489,7 +487,7 @@ export class RecordRouter {
   #onCapacityReleased(): void {
     if (this.#isReleasing) return;
     this.#isReleasing = true;
-    this.#options.timers.after(0, () => {
+    this.options.timers.after(0, () => {
       this.#isReleasing = false;
       this.intake.onCapacityReleased();
     });

@@ -19,17 +19,14 @@ type Session = { readonly identity: Identity; readonly endsAt: Millis };
  * Sessions are in memory: after a restart of the node, or on another node, the browser signs in again.
  */
 export class BrowserSessions {
-  readonly #options: BrowserSessionsOptions;
   /** By the value of the cookie, oldest first. */
   readonly #sessions = new Map<string, Session>();
 
-  constructor(options: BrowserSessionsOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: BrowserSessionsOptions) {}
 
   /** Signs in: returns the `set-cookie` header. */
   start(identity: Identity): string {
-    const { createSecret, clock } = this.#options;
+    const { createSecret, clock } = this.options;
     const value = createSecret();
     this.#sessions.set(value, { identity, endsAt: clock.monotonic() + SESSION_LIMITS.durationMs });
     if (this.#sessions.size > SESSION_LIMITS.sessions) {
@@ -47,7 +44,7 @@ export class BrowserSessions {
     const value = this.#valueIn(cookies);
     const session = this.#sessions.get(value);
     if (session === undefined) return undefined;
-    const { authenticator, clock } = this.#options;
+    const { authenticator, clock } = this.options;
     const { identity, endsAt } = session;
     if (clock.monotonic() < endsAt && authenticator.isValid(identity)) return identity;
     this.#sessions.delete(value);
@@ -62,11 +59,11 @@ export class BrowserSessions {
 
   /** With the prefix `__Host-`, browsers accept the cookie only from this host, over TLS. */
   get #name(): string {
-    return this.#options.isSecure ? "__Host-conveyor-session" : "conveyor-session";
+    return this.options.isSecure ? "__Host-conveyor-session" : "conveyor-session";
   }
 
   #cookie(value: string, durationMs: Millis): string {
-    const secure = this.#options.isSecure ? "; Secure" : "";
+    const secure = this.options.isSecure ? "; Secure" : "";
     const maxAge = Math.floor(durationMs / 1_000);
     return `${this.#name}=${value}; Path=/; Max-Age=${maxAge}; HttpOnly; SameSite=Strict${secure}`;
   }

@@ -16,7 +16,6 @@ const OPEN_OPTIONS: Deno.OpenOptions = { append: true, create: true, mode: 0o600
 
 /** The audit log of a node: `audit.log`, and `audit.1.log` to `audit.7.log` with older events. */
 export class AuditLog implements AuditRecorder {
-  readonly #options: AuditLogOptions;
   readonly #refusals: RefusalWindow;
   /** Oldest first. */
   readonly #latest: AuditEvent[];
@@ -26,8 +25,7 @@ export class AuditLog implements AuditRecorder {
   #hasFailed = false;
 
   /** Throws if the file cannot be opened. */
-  constructor(options: AuditLogOptions) {
-    this.#options = options;
+  constructor(private readonly options: AuditLogOptions) {
     Deno.mkdirSync(options.dir, { recursive: true, mode: 0o700 });
     this.#refusals = new RefusalWindow(
       options.timers,
@@ -47,7 +45,7 @@ export class AuditLog implements AuditRecorder {
 
   record(event: Omit<AuditEvent, "time" | "count">): void {
     if (isRefusal(event)) this.#refusals.add(event);
-    else this.#write({ time: this.#options.clock.wall(), ...event, count: 1 });
+    else this.#write({ time: this.options.clock.wall(), ...event, count: 1 });
   }
 
   /** Newest first. */
@@ -97,7 +95,7 @@ export class AuditLog implements AuditRecorder {
       this.#hasFailed = false;
     } catch (error) {
       if (!this.#hasFailed) {
-        this.#options.logger.error("cannot write the audit log", { error: String(error) });
+        this.options.logger.error("cannot write the audit log", { error: String(error) });
       }
       this.#hasFailed = true;
     }
@@ -123,7 +121,7 @@ export class AuditLog implements AuditRecorder {
   }
 
   #path(age: number): string {
-    return join(this.#options.dir, age === 0 ? "audit.log" : `audit.${age}.log`);
+    return join(this.options.dir, age === 0 ? "audit.log" : `audit.${age}.log`);
   }
 }
 

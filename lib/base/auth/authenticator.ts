@@ -48,21 +48,18 @@ const UNKNOWN_TOKEN: Unidentified = { reason: "unknown or revoked token", mayBeN
 
 /** Identifies clients by their token, or else by their certificate. */
 export class Authenticator {
-  readonly #options: AuthenticatorOptions;
   /** Hashes of known tokens, because a hash costs as much as the rest of a small call. */
   readonly #hashes = new Map<string, string>();
 
-  constructor(options: AuthenticatorOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: AuthenticatorOptions) {}
 
   get isEnabled(): boolean {
-    return this.#options.adminTokenHash() !== undefined;
+    return this.options.adminTokenHash() !== undefined;
   }
 
   identify(client: Client): Identity | Unidentified {
     const { token, certificate } = client;
-    const adminTokenHash = this.#options.adminTokenHash();
+    const adminTokenHash = this.options.adminTokenHash();
     if (adminTokenHash === undefined) {
       return certificate === undefined
         ? this.#identifyUser(client)
@@ -70,7 +67,7 @@ export class Authenticator {
     }
     if (token !== undefined) return this.#identifyToken(token, adminTokenHash);
     if (certificate === undefined) return NO_TOKEN;
-    const found = this.#options.tokens()?.findCertificate(certificate);
+    const found = this.options.tokens()?.findCertificate(certificate);
     if (found !== undefined) return this.#toIdentity(found);
     const reason = `certificate ${JSON.stringify(certificate)} has no role, and there is no token`;
     return { reason, mayBeNew: true };
@@ -78,8 +75,8 @@ export class Authenticator {
 
   /** Whether an identity from `identify` has not been revoked and has not expired since. */
   isValid({ token, adminTokenHash }: Identity): boolean {
-    if (token === undefined) return adminTokenHash === this.#options.adminTokenHash();
-    const tokens = this.#options.tokens();
+    if (token === undefined) return adminTokenHash === this.options.adminTokenHash();
+    const tokens = this.options.tokens();
     const current = token.hash === undefined
       ? tokens?.findCertificate(token.name)
       : tokens?.findByHash(token.hash);
@@ -87,7 +84,7 @@ export class Authenticator {
   }
 
   #identifyUser(client: Client): Identity {
-    const { isOwner } = this.#options;
+    const { isOwner } = this.options;
     if (isOwner === undefined) return FULL_ACCESS;
     let answer: boolean | undefined;
     return { ...FULL_ACCESS, isOwner: () => answer ??= isOwner(client) };
@@ -97,7 +94,7 @@ export class Authenticator {
     const known = this.#hashes.get(token);
     const hash = known ?? hashToken(token);
     const isAdmin = hash === adminTokenHash;
-    const found = isAdmin ? undefined : this.#options.tokens()?.findByHash(hash);
+    const found = isAdmin ? undefined : this.options.tokens()?.findByHash(hash);
     if (!isAdmin && found === undefined) return UNKNOWN_TOKEN;
     if (known === undefined) this.#remember(token, hash);
     if (found !== undefined) return this.#toIdentity(found);
@@ -112,7 +109,7 @@ export class Authenticator {
   }
 
   #isExpired({ expiresAt }: { readonly expiresAt: Millis | undefined }): boolean {
-    return expiresAt !== undefined && this.#options.now() >= expiresAt;
+    return expiresAt !== undefined && this.options.now() >= expiresAt;
   }
 
   #remember(token: string, hash: string): void {

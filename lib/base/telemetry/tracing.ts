@@ -28,38 +28,34 @@ export function createTracing(version: string): Tracing {
 }
 
 class TracedSpan implements Span {
-  readonly #tracer: Tracer;
-  readonly #span: OtelSpan;
   readonly #context: Context;
   #ended = false;
 
-  constructor(tracer: Tracer, span: OtelSpan, parent: Context) {
-    this.#tracer = tracer;
-    this.#span = span;
+  constructor(private readonly tracer: Tracer, private readonly span: OtelSpan, parent: Context) {
     this.#context = trace.setSpan(parent, span);
   }
 
   child(name: string, attributes: SpanAttributes = {}): Span {
     const options: { attributes: Attributes } = { attributes: { ...attributes } };
-    const span = this.#tracer.startSpan(name, options, this.#context);
-    return new TracedSpan(this.#tracer, span, this.#context);
+    const span = this.tracer.startSpan(name, options, this.#context);
+    return new TracedSpan(this.tracer, span, this.#context);
   }
 
   get traceparent(): string {
-    const { traceId, spanId, traceFlags } = this.#span.spanContext();
+    const { traceId, spanId, traceFlags } = this.span.spanContext();
     return `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
   }
 
   set(attributes: SpanAttributes): void {
-    this.#span.setAttributes({ ...attributes });
+    this.span.setAttributes({ ...attributes });
   }
 
   end(error?: string): void {
     if (this.#ended) return;
     this.#ended = true;
     if (error !== undefined) {
-      this.#span.setStatus({ code: SpanStatusCode.ERROR, message: error });
+      this.span.setStatus({ code: SpanStatusCode.ERROR, message: error });
     }
-    this.#span.end();
+    this.span.end();
   }
 }

@@ -104,15 +104,13 @@ export type ControlPlaneOptions = {
 
 /** The control plane of a cluster member. Executes each call here or on the leader. */
 export class NodeControlPlane implements ControlPlane {
-  readonly #options: ControlPlaneOptions;
   readonly #leaderClient: LeaderClient;
   readonly #leader: LeaderExecutor;
   readonly #handler: RequestHandler;
   readonly #uploader: CheckpointUploader;
   #isClosed = false;
 
-  constructor(options: ControlPlaneOptions) {
-    this.#options = options;
+  constructor(private readonly options: ControlPlaneOptions) {
     const { identity, leadership, transport, clock, timers, entryBytes } = options;
     this.#leaderClient = new LeaderClient(transport, leadership, timers);
     this.#leader = new LeaderExecutor({
@@ -149,19 +147,19 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   get localState(): ReplicatedState {
-    return this.#options.applier.state;
+    return this.options.applier.state;
   }
 
   get versionGate(): VersionGate {
-    return this.#options.gate;
+    return this.options.gate;
   }
 
   get leadership(): ControlPlane["leadership"] {
-    return this.#options.leadership.status;
+    return this.options.leadership.status;
   }
 
   get localMembers(): readonly Member[] {
-    return this.#options.core.membership?.members ?? NO_MEMBERS;
+    return this.options.core.membership?.members ?? NO_MEMBERS;
   }
 
   async propose<C extends Command>(
@@ -181,7 +179,7 @@ export class NodeControlPlane implements ControlPlane {
             this.#handler.propose(
               command,
               encoded,
-              this.#options.identity.nodeId,
+              this.options.identity.nodeId,
               span,
               siblingIds,
             ),
@@ -207,7 +205,7 @@ export class NodeControlPlane implements ControlPlane {
    * limits, but their states must be equal. Concurrent writes can exceed the limit slightly.
    */
   #checkSize(command: Command, bytes: number): void {
-    const { entryBytes } = this.#options;
+    const { entryBytes } = this.options;
     if (bytes > entryBytes) {
       const message = `command is ${bytes} bytes; the limit is ${entryBytes}`;
       throw new ConveyorError("resource_exhausted", message);
@@ -216,7 +214,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   checkRoom(bytes: number): void {
-    const { stateBytes, maxStateBytes } = this.#options;
+    const { stateBytes, maxStateBytes } = this.options;
     if (stateBytes() + bytes <= maxStateBytes) return;
     const message = `replicated state is about ${stateBytes()} bytes and would grow by ${bytes}; ` +
       `the limit is ${maxStateBytes} (limits.max_state_bytes); delete what is unused, or raise it`;
@@ -238,7 +236,7 @@ export class NodeControlPlane implements ControlPlane {
     query: (state: ReplicatedState, revision: Revision) => T,
     options: ReadOptions,
   ): Promise<T> {
-    const { readBarrier, applier } = this.#options;
+    const { readBarrier, applier } = this.options;
     if (options.consistency === "linearizable") {
       this.#checkOpen();
       await readBarrier.wait(options.signal);
@@ -249,7 +247,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   #whenApplied(revision: Revision, signal: AbortSignal | undefined): Promise<void> {
-    const { applier, timers } = this.#options;
+    const { applier, timers } = this.options;
     const options = { timers, timeoutMs: WAIT_LIMITS.requestMs, onTimeout: isBehind, signal };
     return waitFor<void>(options, ({ resolve }) => applier.whenApplied(revision, resolve));
   }
@@ -277,7 +275,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   watchServices(request: WatchRequest, listener: WatchListener): () => void {
-    return this.#options.watches.ofServices(request, listener);
+    return this.options.watches.ofServices(request, listener);
   }
 
   watchAssignments(
@@ -285,15 +283,15 @@ export class NodeControlPlane implements ControlPlane {
     options: ReadOptions,
     listener: AssignmentListener,
   ): () => void {
-    return this.#options.watches.ofAssignments(sidecarId, options, listener);
+    return this.options.watches.ofAssignments(sidecarId, options, listener);
   }
 
   watchSidecars(options: ReadOptions, listener: SidecarListener): () => void {
-    return this.#options.watches.ofSidecars(options, listener);
+    return this.options.watches.ofSidecars(options, listener);
   }
 
   async confirmOwner({ signal }: CallOptions = {}): Promise<OwnerConfirmation> {
-    const { identity: { nodeId }, clock, ownerTimeoutMs } = this.#options;
+    const { identity: { nodeId }, clock, ownerTimeoutMs } = this.options;
     const confirmation = new MeasuredConfirmation(clock, ownerTimeoutMs);
     const revision = await this.#leader.execute({
       executeLocally: () => this.#handler.confirmOwner(nodeId),
@@ -305,24 +303,24 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   watchOwnership(listener: OwnershipListener): () => void {
-    return this.#options.ownershipWatches.watch(listener);
+    return this.options.ownershipWatches.watch(listener);
   }
 
   watchState(listener: () => void): () => void {
-    const { stateListeners } = this.#options;
+    const { stateListeners } = this.options;
     stateListeners.add(listener);
     return () => void stateListeners.delete(listener);
   }
 
   lastHeartbeat(registration: Registration): Millis | undefined {
-    return this.#options.leases.lastHeartbeat(registration);
+    return this.options.leases.lastHeartbeat(registration);
   }
 
   async lastHeartbeats(
     registrations: readonly Registration[],
     { consistency, signal }: ReadOptions,
   ): Promise<readonly (Millis | undefined)[]> {
-    const { leadership, identity } = this.#options;
+    const { leadership, identity } = this.options;
     const { leader } = leadership.status;
     if (consistency === "stale" || leader === undefined || leader === identity.nodeId) {
       return this.#handler.lastHeartbeats(registrations);
@@ -346,7 +344,7 @@ export class NodeControlPlane implements ControlPlane {
     target: NodeId | undefined,
     { signal }: CallOptions = {},
   ): Promise<NodeId> {
-    const { leadership } = this.#options;
+    const { leadership } = this.options;
     const from = await leadership.waitForLeader(WAIT_LIMITS.leaderMs, signal);
     await this.#leader.execute({
       executeLocally: () => this.#handler.transferLeadership(from, target),
@@ -359,7 +357,7 @@ export class NodeControlPlane implements ControlPlane {
   /** The members' status is the leader's view, or this node's own if the leader does not respond. */
   async status(): Promise<ClusterStatus> {
     const own = this.#ownStatus();
-    const { leader } = this.#options.leadership.status;
+    const { leader } = this.options.leadership.status;
     if (leader === undefined || leader === own.nodeId) return own;
     try {
       const request = encodeForwarded({ type: "status" });
@@ -372,7 +370,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   #ownStatus(): ClusterStatus {
-    const { core, identity, applier, clock, peerHealth } = this.#options;
+    const { core, identity, applier, clock, peerHealth } = this.options;
     return clusterStatus(core, identity, applier.index, clock, peerHealth);
   }
 
@@ -404,7 +402,7 @@ export class NodeControlPlane implements ControlPlane {
     signal?: AbortSignal,
     timeoutMs: Millis = WAIT_LIMITS.requestMs,
   ): Promise<Uint8Array> {
-    const { timers, transport } = this.#options;
+    const { timers, transport } = this.options;
     const controller = new AbortController();
     const onTimeout = () => noResponse(member);
     const options = { timers, timeoutMs, onTimeout, signal };

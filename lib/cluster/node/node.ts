@@ -55,7 +55,6 @@ const OWNER_TIMEOUT_MS: Millis = 10_000;
 /** A member of the cluster. Creates and connects the components of this folder. */
 export class Node {
   readonly controlPlane: NodeControlPlane;
-  readonly #options: NodeOptions;
   readonly #driver: RaftDriver;
   readonly #applier: Applier;
   readonly #leadership: Leadership;
@@ -87,9 +86,8 @@ export class Node {
   #isStopping = false;
   #isRemoved = false;
 
-  constructor(options: NodeOptions, recovered: RecoveredNode) {
+  constructor(private readonly options: NodeOptions, recovered: RecoveredNode) {
     const { stores, settings, clock, timers, rng } = options;
-    this.#options = options;
     const identity = stores.identity.get();
     const limits = options.limits ?? NODE_LIMITS;
     const core = new RaftCore(
@@ -314,7 +312,7 @@ export class Node {
         this.#snapshots.sender.stop();
         this.#stats.roundTrips.clear();
       }
-      logStatus(this.#options.logger, status, previous);
+      logStatus(this.options.logger, status, previous);
     });
   }
 
@@ -329,7 +327,7 @@ export class Node {
 
   /** Ends the watches of services, and grants full leases. */
   #onBackupRestored(revision: Revision): void {
-    this.#options.logger.warn("replaced the state with a backup", { revision });
+    this.options.logger.warn("replaced the state with a backup", { revision });
     this.#onStateReplaced({ afterRevision: revision, events: [] });
     if (!this.#leadership.status.ready || this.#isStopping) return;
     for (const manager of [this.#leases, this.#revokes, this.#sidecars]) {
@@ -339,7 +337,7 @@ export class Node {
   }
 
   async #findOldMembers(): Promise<NodeId[]> {
-    const { nodeId } = this.#options.stores.identity.get();
+    const { nodeId } = this.options.stores.identity.get();
     const others = this.members().map(({ id }) => id).filter((id) => id !== nodeId);
     const versions = await Promise.all(
       others.map((id) => this.controlPlane.askFeatureVersion(id).catch(() => WORKING_VERSION)),
@@ -373,7 +371,7 @@ export class Node {
 
   #updateTransport(): void {
     const isVoter = this.#isVoter();
-    if (isVoter && !this.#wasVoter) this.#options.logger.info("caught up; this node votes now");
+    if (isVoter && !this.#wasVoter) this.options.logger.info("caught up; this node votes now");
     this.#wasVoter = isVoter;
     const { state, index } = this.#applier;
     const { members, removed } = admittedNodes(this.#driver.core, state, index);
@@ -383,14 +381,14 @@ export class Node {
   }
 
   #isVoter(): boolean {
-    const { nodeId } = this.#options.stores.identity.get();
+    const { nodeId } = this.options.stores.identity.get();
     return this.members().some(({ id, voter }) => id === nodeId && voter);
   }
 
   #onRemoved(message: string): void {
     if (this.#isStopping || this.#isRemoved) return;
     this.#isRemoved = true;
-    this.#options.onRemoved?.(message);
+    this.options.onRemoved?.(message);
   }
 
   #driverHandlers(): DriverHandlers {
@@ -407,14 +405,14 @@ export class Node {
       snapshotAcked: (from, { position, next }) =>
         this.#snapshots.sender.onAck(from, position, next),
       dataLost: (acknowledged) => {
-        const { nodeId } = this.#options.stores.identity.get();
+        const { nodeId } = this.options.stores.identity.get();
         const lost = `node ${nodeId} has acknowledged log entries up to ${acknowledged}, but its ` +
           `log ends at ${this.#driver.core.lastPosition.index}`;
         this.#fail("data is lost", new FatalError(`${lost}: ${dataLossAdvice(nodeId)}`));
       },
       receiveSnapshot: (from, chunk) => this.#snapshots.receiver.receive(from, chunk),
       termPersisted: (term) => {
-        this.#termSaved = this.#options.stores.identity.saveTerm(term)
+        this.#termSaved = this.options.stores.identity.saveTerm(term)
           .catch((error) => this.#fail("the identity file cannot be written", error));
       },
       writeFinished: () => this.#proposals.flush(),
@@ -435,7 +433,7 @@ export class Node {
     this.#isStopping = true;
     this.controlPlane.close();
     this.#driver.halt();
-    this.#options.onFatal(toFatalError(problem, error));
+    this.options.onFatal(toFatalError(problem, error));
   }
 
   members(): readonly Member[] {
@@ -495,7 +493,7 @@ export class Node {
 
   /** Resolves after some election timeouts at the latest, as the core gives up. */
   #leadershipTransferred(): Promise<void> {
-    const { timers, settings } = this.#options;
+    const { timers, settings } = this.options;
     return new Promise((resolve) => {
       const cancelTimer = timers.after(4 * settings.electionTimeout, () => resolve());
       this.#leadership.onChange((status) => {

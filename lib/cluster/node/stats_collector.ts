@@ -33,11 +33,9 @@ export type StatsSources = {
 /** Collects the node's stats from its components, and counts snapshots and round trips itself. */
 export class StatsCollector {
   readonly roundTrips: RoundTrips;
-  readonly #sources: StatsSources;
   #snapshots: SnapshotStats;
 
-  constructor(sources: StatsSources) {
-    this.#sources = sources;
+  constructor(private readonly sources: StatsSources) {
     this.roundTrips = new RoundTrips(sources.clock);
     const { position, bytes } = sources.snapshot ?? { position: { index: 0 }, bytes: 0 };
     this.#snapshots = {
@@ -61,7 +59,7 @@ export class StatsCollector {
   }
 
   collect(): NodeStats {
-    const { proposals, leases, serviceWatches, assignmentWatches } = this.#sources;
+    const { proposals, leases, serviceWatches, assignmentWatches } = this.sources;
     return {
       raft: this.#raft(),
       proposals: proposals.stats,
@@ -74,7 +72,7 @@ export class StatsCollector {
   }
 
   #raft(): RaftStats {
-    const { core, peerHealth, applier, leadership } = this.#sources;
+    const { core, peerHealth, applier, leadership } = this.sources;
     const { status, membership, lastPosition, commitIndex } = core;
     const isLeader = status.role === "leader";
     const voters = new Set(
@@ -104,7 +102,7 @@ export class StatsCollector {
   }
 
   #state(): StateStats {
-    const { state } = this.#sources.applier;
+    const { state } = this.sources.applier;
     let enabledPipelines = 0;
     for (const { spec } of state.pipelines.values()) enabledPipelines += spec.enabled ? 1 : 0;
     return {
@@ -117,7 +115,7 @@ export class StatsCollector {
       sidecars: state.sidecars.size,
       bytes: getStateBytes(state),
       sizes: getStateSizes(state),
-      maxBytes: this.#sources.maxStateBytes,
+      maxBytes: this.sources.maxStateBytes,
     };
   }
 }

@@ -152,12 +152,9 @@ const EVICTED: Entry = { index: 0, term: 0, kind: "noop", data: NO_BYTES };
 class EntryCache {
   #entries: Entry[] = [];
   #head = 0;
-  #first: LogIndex;
   #bytes = 0;
 
-  constructor(first: LogIndex, private readonly maxBytes: number) {
-    this.#first = first;
-  }
+  constructor(private first: LogIndex, private readonly maxBytes: number) {}
 
   push(entry: Entry): void {
     this.#entries.push(entry);
@@ -168,27 +165,27 @@ class EntryCache {
     this.#entries = [];
     this.#head = 0;
     this.#bytes = 0;
-    this.#first = first;
+    this.first = first;
   }
 
   truncateFrom(index: LogIndex): void {
-    if (index <= this.#first) return this.clear(index);
-    const keep = this.#head + (index - this.#first);
+    if (index <= this.first) return this.clear(index);
+    const keep = this.#head + (index - this.first);
     for (let i = keep; i < this.#entries.length; i++) this.#bytes -= memoryBytes(this.#entries[i]!);
     this.#entries.length = Math.min(this.#entries.length, keep);
   }
 
   range(from: LogIndex, to: LogIndex): Entry[] {
-    if (from < this.#first) throw new Error(`log entry ${from} is not in memory`);
-    const at = this.#head + (from - this.#first);
+    if (from < this.first) throw new Error(`log entry ${from} is not in memory`);
+    const at = this.#head + (from - this.first);
     return this.#entries.slice(at, at + (to - from) + 1);
   }
 
   read(from: LogIndex, maxEntries: number, maxBytes: number): Entry[] | undefined {
-    if (from < this.#first) return undefined;
+    if (from < this.first) return undefined;
     const taken: Entry[] = [];
     let bytes = 0;
-    for (let at = this.#head + (from - this.#first); at < this.#entries.length; at++) {
+    for (let at = this.#head + (from - this.first); at < this.#entries.length; at++) {
       const entry = this.#entries[at]!;
       bytes += wireBytes(entry);
       if (taken.length > 0 && (taken.length >= maxEntries || bytes > maxBytes)) break;
@@ -199,11 +196,11 @@ class EntryCache {
 
   /** Evicts the oldest applied entries until the cache is within its limit. */
   evict(applied: LogIndex): void {
-    while (this.#bytes > this.maxBytes && this.#first <= applied) {
+    while (this.#bytes > this.maxBytes && this.first <= applied) {
       this.#bytes -= memoryBytes(this.#entries[this.#head]!);
       this.#entries[this.#head] = EVICTED; // The array shrinks later, but the entry's memory must be released now.
       this.#head++;
-      this.#first++;
+      this.first++;
     }
     if (this.#head > 1_024 && this.#head * 2 > this.#entries.length) {
       this.#entries.splice(0, this.#head);

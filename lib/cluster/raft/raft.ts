@@ -50,7 +50,6 @@ const HUNG_DISK_TIMEOUTS = 6;
 export class Raft {
   readonly log: RaftLog;
   readonly memberships: MembershipHistory;
-  now: Millis;
   role: Role;
   term: Term;
   votedFor: NodeId | undefined;
@@ -69,7 +68,7 @@ export class Raft {
     readonly config: RaftConfig,
     readonly rng: Rng,
     recovered: RecoveredState,
-    now: Millis,
+    public now: Millis,
   ) {
     this.log = new RaftLog(recovered, config.cacheBytes);
     this.memberships = new MembershipHistory(recovered.memberships);
@@ -77,7 +76,6 @@ export class Raft {
     this.votedFor = recovered.hardState.votedFor;
     this.#persistedTerm = this.term;
     this.#persistedVote = this.votedFor;
-    this.now = now;
     // Starts at a random id, so that a reply to a request from before a restart matches no new one.
     this.#lastReadRequestId = integerBetween(rng, 0, 2 ** 48);
     // A sole voter can start its election at once.

@@ -58,111 +58,107 @@ export type FrozenState = {
  * has the same state, outcomes and events. Records are immutable; changes replace them.
  */
 export class ReplicatedState {
-  readonly #parts: StateParts;
-
   /** Takes ownership of `parts`. */
-  constructor(parts: StateParts = emptyParts()) {
-    this.#parts = parts;
-  }
+  constructor(private readonly parts: StateParts = emptyParts()) {}
 
   /** The log index of the last applied command; 0 before the first. */
   get revision(): Revision {
-    return this.#parts.revision;
+    return this.parts.revision;
   }
 
   /** The leader's clock at the last command. Before feature version 6, the latest time of all commands. */
   get time(): Millis {
-    return this.#parts.time;
+    return this.parts.time;
   }
 
   get services(): ReadonlyServiceTable {
-    return this.#parts.services;
+    return this.parts.services;
   }
 
   get pipelines(): ReadonlyPipelineTable {
-    return this.#parts.pipelines;
+    return this.parts.pipelines;
   }
 
   /** By pipeline. */
   get notices(): ReadonlyMap<string, PipelineNotices> {
-    return this.#parts.notices;
+    return this.parts.notices;
   }
 
   /** By pipeline. */
   get losses(): ReadonlyMap<string, PipelineLosses> {
-    return this.#parts.losses;
+    return this.parts.losses;
   }
 
   get alerts(): ReadonlyMap<string, Alert> {
-    return this.#parts.alerts;
+    return this.parts.alerts;
   }
 
   /** When a node last committed a finished record, by pipeline. */
   get lastRecordTimes(): ReadonlyMap<string, Millis> {
-    return this.#parts.lastRecordTimes;
+    return this.parts.lastRecordTimes;
   }
 
   get offsets(): ReadonlySourceOffsetTable {
-    return this.#parts.offsets;
+    return this.parts.offsets;
   }
 
   get watermarks(): ReadonlyWatermarkTable {
-    return this.#parts.watermarks;
+    return this.parts.watermarks;
   }
 
   get groupOffsets(): ReadonlyGroupOffsetTable {
-    return this.#parts.groupOffsets;
+    return this.parts.groupOffsets;
   }
 
   get groups(): ReadonlyGroupTable {
-    return this.#parts.groups;
+    return this.parts.groups;
   }
 
   get checkpoints(): ReadonlyCheckpointTable {
-    return this.#parts.checkpoints;
+    return this.parts.checkpoints;
   }
 
   get sidecars(): ReadonlySidecarTable {
-    return this.#parts.sidecars;
+    return this.parts.sidecars;
   }
 
   get removedNodes(): ReadonlyRemovedNodes {
-    return this.#parts.removedNodes;
+    return this.parts.removedNodes;
   }
 
   get finishedCounts(): ReadonlyFinishedCountTable {
-    return this.#parts.finishedCounts;
+    return this.parts.finishedCounts;
   }
 
   get tombstones(): ReadonlyTombstones {
-    return this.#parts.tombstones;
+    return this.parts.tombstones;
   }
 
   get presences(): Presences {
-    return this.#parts.presences;
+    return this.parts.presences;
   }
 
   /** By node; see `StampDisk`. */
   get diskStamps(): ReadonlyMap<NodeId, number> {
-    return this.#parts.diskStamps;
+    return this.parts.diskStamps;
   }
 
   get tokens(): ReadonlyTokenTable {
-    return this.#parts.tokens;
+    return this.parts.tokens;
   }
 
   get retention(): ReadonlyRetention {
-    return this.#parts.retention;
+    return this.parts.retention;
   }
 
   /** All members support what it allows to write. */
   get featureVersion(): number {
-    return this.#parts.featureVersion;
+    return this.parts.featureVersion;
   }
 
   /** When the cluster reached feature version 6. */
   get contentKeysAt(): Millis | undefined {
-    return this.#parts.contentKeysAt;
+    return this.parts.contentKeysAt;
   }
 
   /**
@@ -172,7 +168,7 @@ export class ReplicatedState {
    * Throws FatalError if `revision` is not higher than the last one.
    */
   apply({ at, command }: StampedCommand, revision: Revision): ApplyResult {
-    const parts = this.#parts;
+    const parts = this.parts;
     if (!(revision > parts.revision)) {
       throw new FatalError(`cannot apply log entry ${revision} after entry ${parts.revision}`);
     }
@@ -183,7 +179,7 @@ export class ReplicatedState {
 
   /** O(n), but copies only pointers: a few milliseconds for 200,000 services. */
   freeze(): FrozenState {
-    const parts = this.#parts;
+    const parts = this.parts;
     return {
       revision: parts.revision,
       time: parts.time,

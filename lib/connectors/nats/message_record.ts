@@ -14,12 +14,10 @@ export class MessageRecord implements SourceRecord {
   readonly eventTimeMs: number;
   readonly metadata: ReadonlyMap<string, string> | undefined;
   readonly error: string | undefined;
-  readonly #before: Position;
   readonly #timeNs: string;
 
-  constructor(pulled: Pulled, before: Position) {
+  constructor(pulled: Pulled, private readonly before: Position) {
     const content = toContent(pulled, before.stream);
-    this.#before = before;
     this.#timeNs = pulled.timeNs;
     this.sequence = BigInt(before.base + pulled.sequence);
     this.payload = content.payload;
@@ -30,8 +28,8 @@ export class MessageRecord implements SourceRecord {
   }
 
   get position(): Uint8Array {
-    const after = Number(this.sequence) - this.#before.base;
-    return encodePosition({ ...this.#before, after, timeNs: this.#timeNs });
+    const after = Number(this.sequence) - this.before.base;
+    return encodePosition({ ...this.before, after, timeNs: this.#timeNs });
   }
 }
 

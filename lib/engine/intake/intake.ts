@@ -116,7 +116,6 @@ const LINE_CHECK_MS: Millis = 250;
  * it is on disk, and in a cluster on a second one. While the buffer is full or the disk cannot be written, pushes wait.
  */
 export class Intake {
-  readonly #options: IntakeOptions;
   readonly #admitter: PushAdmitter;
   readonly #keyExpiry: KeyExpiry;
   readonly #lines: PostLines;
@@ -128,8 +127,7 @@ export class Intake {
   readonly #counts = { accepted: 0, duplicate: 0, rejected: 0 };
   #isStopped = false;
 
-  constructor(options: IntakeOptions) {
-    this.#options = options;
+  constructor(private readonly options: IntakeOptions) {
     const { buffer, audiences, placement, copier, pipelines } = options;
     // With `dead_letter`, only a pipeline that is filled makes room.
     const takesWhole = (id: string, sourceId: string) =>
@@ -180,7 +178,7 @@ export class Intake {
     const isLong = client.isBuiltIn &&
       batches.some(({ records }) => records.length > RECORD_LIMITS.unpausedRecords);
     for (;;) {
-      if (isLong) await yieldToIo(this.#options.timers);
+      if (isLong) await yieldToIo(this.options.timers);
       const releaseCount = this.#releaseCount;
       const pipelines = pipelineIds === undefined
         ? await this.findPipelines(push.sourceIds, client.isDraining)
@@ -189,7 +187,7 @@ export class Intake {
       if (pipelineIds === undefined && this.#mustNotStore(pipelines, canWait)) {
         if (!canWait) return push;
         this.#pause(push, pipelines, client);
-        await sleep(this.#options.timers, HOLDER_CHECK_MS);
+        await sleep(this.options.timers, HOLDER_CHECK_MS);
         continue;
       }
       if (pipelineIds !== undefined && this.#defersHandOver(origin)) return push;
@@ -197,7 +195,7 @@ export class Intake {
       if (write === undefined) continue;
       const isFull = !push.isComplete && !write.isFenced;
       this.#watchLines();
-      if (isFull) this.#options.onFull(new Set([...pipelines.values()].flat()));
+      if (isFull) this.options.onFull(new Set([...pipelines.values()].flat()));
       if (!isFull || !canWait) {
         for (const { result, count } of push.results.flat()) this.#counts[result.status] += count;
         return push;
@@ -225,7 +223,7 @@ export class Intake {
       const message = `${pipeline} records of source ${JSON.stringify(sourceId)}`;
       throw new ConveyorError("not_found", message);
     }
-    const { buffer, clock, repair, pipelines } = this.#options;
+    const { buffer, clock, repair, pipelines } = this.options;
     // The others make space when a push waits for them.
     const limiting = pipelineIds.filter((id) => pipelines.get(id)?.spec.whenFull !== "dead_letter");
     const backlogs = limiting.map((id) => buffer.backlog(id));
@@ -244,8 +242,8 @@ export class Intake {
 
   /** The number of records that these pipelines can take now. If that is 0, it asks them for room. */
   findRoom(pipelineIds: readonly string[]): number {
-    const room = this.#options.buffer.freeCapacity(pipelineIds);
-    if (room === 0) this.#options.onFull(pipelineIds);
+    const room = this.options.buffer.freeCapacity(pipelineIds);
+    if (room === 0) this.options.onFull(pipelineIds);
     return room;
   }
 
@@ -259,10 +257,10 @@ export class Intake {
 
   /** See `Partition.vouch`. */
   vouch(sourceId: string, number: number, offset: bigint, sequence: bigint): void {
-    const partition = this.#options.buffer.findPartition(sourceId, number);
+    const partition = this.options.buffer.findPartition(sourceId, number);
     if (partition === undefined || !partition.hasEarlierOwners) return;
     partition.vouch(offset, sequence);
-    this.#options.onVouched(partition);
+    this.options.onVouched(partition);
   }
 
   /** Records have left the buffer: resumes pushes that wait for capacity. */
@@ -284,7 +282,7 @@ export class Intake {
   /** Time alone can end a turn, and so give room to the posts behind it. */
   #watchLines(): void {
     if (this.#lines.isEmpty || this.#isStopped) return;
-    this.#cancelLineCheck ??= this.#options.timers.after(LINE_CHECK_MS, () => {
+    this.#cancelLineCheck ??= this.options.timers.after(LINE_CHECK_MS, () => {
       this.#cancelLineCheck = undefined;
       if (this.#lines.expire()) this.onCapacityReleased();
       this.#watchLines();
@@ -296,7 +294,7 @@ export class Intake {
    * forwarded does not notice that its client is gone, so it cannot wait here.
    */
   #mustNotStore(pipelines: SourcePipelines, canWait: boolean): boolean {
-    const { repair, lacksHolder } = this.#options;
+    const { repair, lacksHolder } = this.options;
     const lacksDisk = !canWait && this.#lacksDisk();
     if (!(lacksDisk || lacksHolder()) || !this.#isPost(pipelines)) return false;
     if (lacksDisk) void repair.waitForDiskSpace("records");
@@ -306,12 +304,12 @@ export class Intake {
   /** The earlier owner tries again. While it waits for a response, it hands over to no other node. */
   #defersHandOver({ keptBy, isOwnCopy }: HandedOver): boolean {
     if (keptBy !== undefined || isOwnCopy || !this.#lacksDisk("outputs")) return false;
-    void this.#options.repair.waitForDiskSpace("outputs");
+    void this.options.repair.waitForDiskSpace("outputs");
     return true;
   }
 
   #lacksDisk(use: DiskUse = "records"): boolean {
-    const { store } = this.#options;
+    const { store } = this.options;
     return store.failed || !store.hasDiskSpace(use, 0);
   }
 
@@ -322,7 +320,7 @@ export class Intake {
   }
 
   #takesPosts(pipelineId: string, sourceId: string): boolean {
-    const stages = this.#options.pipelines.get(pipelineId)?.spec.stages ?? [];
+    const stages = this.options.pipelines.get(pipelineId)?.spec.stages ?? [];
     return stages.some((stage) =>
       stage.stageType === "source" && stage.selector.serviceName === sourceId &&
       (findStep("source", stage.builtin)?.push !== undefined || readsQueue(stage))
@@ -336,7 +334,7 @@ export class Intake {
     client: PushClient,
     handedOver: HandedOver | undefined,
   ): Promise<PendingWrite | undefined> {
-    const { repair, clock, copier } = this.#options;
+    const { repair, clock, copier } = this.options;
     // The disk can be full of records that wait for those of an earlier owner.
     const use = handedOver?.isOwnCopy ? "moves" : handedOver ? "outputs" : "records";
     if (this.#lacksDisk(use)) {
@@ -376,7 +374,7 @@ export class Intake {
 
   /** A pipeline with `exactlyOnce` takes records only now. */
   #onCopied({ runs }: PendingWrite): void {
-    const { pipelines, onStored } = this.#options;
+    const { pipelines, onStored } = this.options;
     for (const { partition, run: { audience } } of runs) {
       const ids = audience.pipelineIds.filter((id) => pipelines.get(id)?.hasExactlyOnce);
       if (ids.length > 0) onStored(partition, ids);
@@ -385,7 +383,7 @@ export class Intake {
 
   /** Forgets records that could not be stored. */
   #withdraw({ runs, keys }: PendingWrite): void {
-    const { buffer } = this.#options;
+    const { buffer } = this.options;
     for (const { partition, run } of runs) {
       buffer.withdraw(partition, run);
       for (const key of run.keys ?? []) {
@@ -398,7 +396,7 @@ export class Intake {
   }
 
   async #write(pending: PendingWrite, handedOver: HandedOver | undefined): Promise<void> {
-    const { buffer, keys, audiences, writer, clock, onStored, onWatermark } = this.#options;
+    const { buffer, keys, audiences, writer, clock, onStored, onWatermark } = this.options;
     const { runs, recordCounts, watermarks } = pending;
     const definitions = audiences.unstoredDefinitions();
     const keyNotes = keys.notesFor(pending.keys);
@@ -415,7 +413,7 @@ export class Intake {
       run.markStored(positions.slice(at, at += run.count), now);
       run.isInherited = handedOver !== undefined;
       // Records that are handed over have had their ack, and must drain while no holder has room.
-      this.#options.copier.add(partition, run, { ...handedOver, needsAck: !handedOver });
+      this.options.copier.add(partition, run, { ...handedOver, needsAck: !handedOver });
     }
     for (const [sourceId, count] of recordCounts) buffer.flow.credits.spend(sourceId, count);
     for (const { partition, run } of runs) onStored(partition, run.audience.pipelineIds);
@@ -426,7 +424,7 @@ export class Intake {
 
   #addWatermarks({ watermarks }: PendingWrite): NoteChange[] {
     return watermarks.map(({ sourceId, partition: number, position, timestamp }) => {
-      const partition = this.#options.buffer.source(sourceId).partition(number);
+      const partition = this.options.buffer.source(sourceId).partition(number);
       partition.addWatermark(position, timestamp);
       return {
         key: NOTE_KEYS.watermarks(sourceId, number),
@@ -479,7 +477,7 @@ export class Intake {
   }
 
   #backpressureOf(pipelineIds: readonly string[]): Backpressure {
-    const { buffer, clock, repair } = this.#options;
+    const { buffer, clock, repair } = this.options;
     const backlogs = pipelineIds.map((id) => buffer.backlog(id));
     const backpressure = buffer.flow.backpressure(backlogs, clock.monotonic());
     if (!repair.isActive) return backpressure;
@@ -488,7 +486,7 @@ export class Intake {
 
   /** By the state of this node. `PushRouter` has brought that up to date. */
   async findPipelines(sourceIds: readonly string[], isDraining = false): Promise<SourcePipelines> {
-    const { plane, pipelines } = this.#options;
+    const { plane, pipelines } = this.options;
     return await plane.read((state) => {
       pipelines.update(state);
       return new Map(sourceIds.map((sourceId) => {

@@ -47,16 +47,13 @@ export class Claims {
   findStandIns:
     | ((intended: NodeId, sourceIds: readonly string[]) => Promise<ReadonlyMap<string, NodeId>>)
     | undefined;
-  readonly #options: ClaimsOptions;
   readonly #unclaimed = new PartitionQueue(() => this.#claim());
   /** Nodes that own what this node would claim; empty unless it retires. */
   #successors: readonly NodeId[] = [];
   #cancelRetirement = () => {};
   #isStopped = false;
 
-  constructor(options: ClaimsOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: ClaimsOptions) {}
 
   /**
    * Returns who owns each partition. Those without owner, or whose owner is gone, are claimed first.
@@ -66,14 +63,14 @@ export class Claims {
     partitions: readonly PartitionId[],
     isAbsent: (owner: NodeId) => boolean,
   ): Promise<readonly Ownership[]> {
-    const { buffer, nodeId } = this.#options;
+    const { buffer, nodeId } = this.options;
     const owners = await this.claim(partitions, isAbsent);
     // After a restart, the node doesn't know partitions of which it has no records.
     const unknown = partitions.filter(({ sourceId, partition }, i) =>
       owners[i]?.owner === nodeId &&
       buffer.findPartition(sourceId, partition)?.epoch !== owners[i].epoch
     );
-    if (unknown.length > 0) await this.#options.roles.sync(unknown);
+    if (unknown.length > 0) await this.options.roles.sync(unknown);
     return owners;
   }
 
@@ -100,7 +97,7 @@ export class Claims {
   retire(successors: readonly NodeId[]): void {
     this.#successors = successors;
     this.#cancelRetirement();
-    this.#cancelRetirement = this.#options.timers.after(RETIREMENT_MS, () => this.#successors = []);
+    this.#cancelRetirement = this.options.timers.after(RETIREMENT_MS, () => this.#successors = []);
   }
 
   /** From now on, this node claims nothing. */
@@ -110,20 +107,18 @@ export class Claims {
   }
 
   #read(partitions: readonly PartitionId[]): readonly Ownership[] {
-    return partitions.map((partition) => getOwnership(this.#options.plane.localState, partition));
+    return partitions.map((partition) => getOwnership(this.options.plane.localState, partition));
   }
 
   async #claim(): Promise<void> {
-    const { plane, nodeId, timers, pipelines, placement } = this.#options;
+    const { plane, nodeId, timers, pipelines, placement } = this.options;
     // Claims of one event-loop turn go into one command.
     await new Promise<void>((resolve) => void timers.after(0, resolve));
     const claims = this.#unclaimed.take();
-    if (!this.#options.start.isRunning || this.#isStopped) return;
+    if (!this.options.start.isRunning || this.#isStopped) return;
     const owners = this.#read(claims);
     const copied = claims.filter((_, i) => owners[i]?.copies && owners[i].owner !== nodeId);
-    const roomy = copied.length === 0
-      ? undefined
-      : await this.#options.comparisons.findRoom(copied);
+    const roomy = copied.length === 0 ? undefined : await this.options.comparisons.findRoom(copied);
     const passedOn = new Set(roomy === undefined ? [] : copied.map(partitionKey));
     const sources = new Map([...new Set(claims.map(({ sourceId }) => sourceId))].map((id) => {
       const fixed = pipelines.nodeFor(plane.localState, publicSourceOf(id)) ??
@@ -167,7 +162,7 @@ export class Claims {
 
   /** A partition is claimed because its owner does not respond, so that node is no successor. */
   #successorFor(id: PartitionId): NodeId | undefined {
-    const { localState: state } = this.#options.plane;
+    const { localState: state } = this.options.plane;
     const { owner } = getOwnership(state, id);
     const successors = this.#successors.filter((it) => it !== owner && !state.removedNodes.has(it));
     return successors[id.partition % successors.length];
@@ -175,7 +170,7 @@ export class Claims {
 
   /** The first owner of an internal partition is the node that may have records for it. */
   #renumberingOwner({ sourceId, partition }: PartitionId): NodeId | undefined {
-    const { localState: state } = this.#options.plane;
+    const { localState: state } = this.options.plane;
     if (getOwnership(state, { sourceId, partition }).epoch > 0) return undefined;
     return getOwnership(state, { sourceId: publicSourceOf(sourceId), partition }).owner;
   }

@@ -31,11 +31,9 @@ const CONCURRENT_PARTITIONS = 1_000;
  * move to the internal source in the same way.
  */
 export class HandOver {
-  readonly #options: HandOverOptions;
   readonly #sender: HandOverSender;
 
-  constructor(options: HandOverOptions) {
-    this.#options = options;
+  constructor(private readonly options: HandOverOptions) {
     this.#sender = new HandOverSender({
       writer: options.writer,
       // Records that stay on this disk do not wait for a copy: a crash meanwhile would leave them there twice.
@@ -46,7 +44,7 @@ export class HandOver {
 
   /** Sends what the owners take now. Fails only in the end, so that no partition holds up the others. */
   async send(ids: readonly PartitionId[]): Promise<void> {
-    const { buffer, onHandedOver } = this.#options;
+    const { buffer, onHandedOver } = this.options;
     const errors: unknown[] = [];
     const partitions = ids.flatMap((id) => buffer.findPartition(id.sourceId, id.partition) ?? []);
     while (partitions.length > 0) {
@@ -64,7 +62,7 @@ export class HandOver {
 
   /** Returns false if some records have to wait. */
   async #send(partition: Partition): Promise<boolean> {
-    const { plane, nodeId, claims, writer, placement } = this.#options;
+    const { plane, nodeId, claims, writer, placement } = this.options;
     const id = { sourceId: partition.sourceId, partition: partition.number };
     for (;;) {
       const { owner: current, offset, countedUpTo } = await plane.read((state) => {
@@ -98,7 +96,7 @@ export class HandOver {
         ? undefined
         : partition.watermarks.findReached(last.run.numberAt(last.to - 1));
       const isCopied = watermark === undefined && part.run.first > 0n &&
-        await this.#options.comparisons.isCopiedBy(owner, partition, parts);
+        await this.options.comparisons.isCopiedBy(owner, partition, parts);
       const count = parts.reduce((sum, { from, to }) => sum + to - from, 0);
       const results: readonly ResultRange[] = isCopied
         ? [{ result: { status: "duplicate" }, count }]
@@ -130,13 +128,13 @@ export class HandOver {
 
   /** Sends the source's newest watermark if it waits for no record here. */
   async #sendWatermark(partition: Partition, owner: NodeId | undefined): Promise<boolean> {
-    const { writer } = this.#options;
+    const { writer } = this.options;
     const { sourceId, number } = partition;
     const watermark = partition.watermarks.list.at(-1);
     if (watermark === undefined) return true;
     if (owner === undefined) {
       // No node can take it, so this one reports it.
-      this.#options.onHandedOver(partition);
+      this.options.onHandedOver(partition);
       return false;
     }
     await this.#sender.send({ owner, watermark: { sourceId, partition: number, ...watermark } });
@@ -148,7 +146,7 @@ export class HandOver {
     for (const { result, count } of results) {
       if (result.status !== "rejected") continue;
       const fields = { source: sourceId, partition: number, records: count, reason: result.reason };
-      this.#options.logger.error("lost records that were damaged on disk", fields);
+      this.options.logger.error("lost records that were damaged on disk", fields);
     }
   }
 }

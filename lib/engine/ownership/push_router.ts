@@ -70,7 +70,6 @@ const PAUSE: Backpressure = {
  * numbers and deduplicates them.
  */
 export class PushRouter {
-  readonly #options: PushRouterOptions;
   readonly #remoteGrants: RemoteGrants;
   /** Owners that didn't respond, with the time of the last attempt. */
   readonly #absent = new Map<NodeId, Millis>();
@@ -78,8 +77,7 @@ export class PushRouter {
   readonly #starts = new WeakMap<ResumedOffsets, Map<string, ResumedStart>>();
   readonly #stop = new AbortController();
 
-  constructor(options: PushRouterOptions) {
-    this.#options = options;
+  constructor(private readonly options: PushRouterOptions) {
     this.#remoteGrants = new RemoteGrants(options);
   }
 
@@ -89,7 +87,7 @@ export class PushRouter {
    * again. Fails with `resource_exhausted` if the state has no room for a new partition.
    */
   async push(batches: readonly RecordBatch[], client: PushClient): Promise<PushResult> {
-    const { nodeId } = this.#options;
+    const { nodeId } = this.options;
     await this.#catchUp(client);
     const { partitions, sourceIds } = await this.#partitionsOf(batches, client);
     if (!client.isBuiltIn) this.#checkRoom(partitions);
@@ -111,7 +109,7 @@ export class PushRouter {
     client: PushClient,
     isWithdrawn: () => boolean,
   ): Promise<readonly ResultRange[]> {
-    const { nodeId, intake, lease } = this.#options;
+    const { nodeId, intake, lease } = this.options;
     await this.#catchUp(client);
     const { partitions } = await this.#partitionsOf([batch], client);
     const [owner = nodeId] = (await this.#findOwners(partitions, client)).values();
@@ -136,7 +134,7 @@ export class PushRouter {
     priority: CreditPriority,
     pipelineId = "",
   ): Promise<CreditGrant> {
-    const { intake, plane } = this.#options;
+    const { intake, plane } = this.options;
     const ask = () => intake.grant(sourceId, requested, priority, pipelineId);
     // Credits promise nothing, so only a refusal needs the latest state.
     const grant = await ask().catch(() => plane.read(ask, { consistency: "linearizable" }));
@@ -145,7 +143,7 @@ export class PushRouter {
 
   /** Credits for a source that has registered at `revision`; 0 if no pipeline takes its records. */
   async initialCredits(sourceId: string, revision: Revision): Promise<number> {
-    const { intake, plane } = this.#options;
+    const { intake, plane } = this.options;
     const ask = () => intake.grant(sourceId, Number.MAX_SAFE_INTEGER, "normal");
     try {
       return (await plane.read(ask, { consistency: "stale", minRevision: revision })).credits;
@@ -160,7 +158,7 @@ export class PushRouter {
     push: RemotePush,
   ): Promise<RemotePushResult> {
     const { batch: bytes, resumed, pipelineIds, numbers, creditsFor, keptBy, isOwnCopy } = push;
-    const { intake, lease, claims, nodeId, plane } = this.#options;
+    const { intake, lease, claims, nodeId, plane } = this.options;
     await plane.read(() => {}, { consistency: "stale", minRevision: push.minRevision });
     const batch = { ...decodeBatch(bytes), numbers: numbers?.map(BigInt) };
     const { partitions, sourceIds } = await this.#partitionsOf([batch], push);
@@ -169,7 +167,7 @@ export class PushRouter {
       throw new ConveyorError("unavailable", "this node doesn't own the partition");
     }
     // A hand-over brings records that are accepted already.
-    if (pipelineIds === undefined && this.#options.admission?.overloadReason() !== undefined) {
+    if (pipelineIds === undefined && this.options.admission?.overloadReason() !== undefined) {
       return { results: [], resumed, credits: 0, backpressure: PAUSE };
     }
     const resumedOffsets = new Map(resumed);
@@ -225,14 +223,14 @@ export class PushRouter {
     client: PushClient,
     usedOwners: Map<string, NodeId>,
   ): Promise<boolean> {
-    const { nodeId } = this.#options;
+    const { nodeId } = this.options;
     const { batch } = results;
     while (!results.isComplete) {
       const { partitions } = await this.#partitionsOf([batch], client);
       const owners = await this.#findOwners(partitions, client);
       for (const [key, owner] of owners) {
         if ((usedOwners.get(key) ?? owner) !== owner) return false;
-        const { copies } = getOwnership(this.#options.plane.localState, idOf(key));
+        const { copies } = getOwnership(this.options.plane.localState, idOf(key));
         if (owner !== nodeId && copies === undefined) usedOwners.set(key, owner);
       }
       // Records that no pipeline takes are rejected here.
@@ -255,7 +253,7 @@ export class PushRouter {
     part: BatchPart,
     client: PushClient,
   ): Promise<readonly ResultRange[] | undefined> {
-    const { nodeId, pushTo, plane } = this.#options;
+    const { nodeId, pushTo, plane } = this.options;
     const bytes = encodePart(batch, part);
     if (owner === nodeId) return (await this.#pushHere([decodeBatch(bytes)], client)).results[0];
     try {
@@ -278,7 +276,7 @@ export class PushRouter {
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;
       // Another node may take the partition over now.
-      this.#absent.set(owner, this.#options.clock.monotonic());
+      this.#absent.set(owner, this.options.clock.monotonic());
       client.onBackpressure(PAUSE);
       return undefined;
     }
@@ -286,7 +284,7 @@ export class PushRouter {
 
   /** Accepts records of partitions that this node owns, until it loses one. */
   async #pushHere(batches: readonly RecordBatch[], client: PushClient): Promise<PushResult> {
-    const { intake, lease } = this.#options;
+    const { intake, lease } = this.options;
     if (!await lease.renewIfExpired()) {
       client.onBackpressure(PAUSE);
       await unlessAborted(lease.waitUntilValid(), client.signal);
@@ -300,7 +298,7 @@ export class PushRouter {
 
   /** A claim is never refused, since it can be for accepted records. */
   #checkRoom(partitions: readonly PartitionId[]): void {
-    const { plane } = this.#options;
+    const { plane } = this.options;
     const { offsets } = plane.localState;
     const added = partitions.filter(({ sourceId, partition }) =>
       !offsets.get(sourceId)?.has(partition) &&
@@ -311,7 +309,7 @@ export class PushRouter {
 
   /** Waits until this node has applied all that the cluster has committed so far. */
   async #catchUp(client: PushClient): Promise<void> {
-    const { plane } = this.#options;
+    const { plane } = this.options;
     for (;;) {
       try {
         return await plane.read(() => {}, { consistency: "linearizable", signal: client.signal });
@@ -347,10 +345,10 @@ export class PushRouter {
 
   async #tryFindOwners(partitions: readonly PartitionId[]): Promise<readonly Ownership[]> {
     for (const [owner, at] of this.#absent) {
-      if (this.#options.clock.monotonic() - at > ABSENT_MS) this.#absent.delete(owner);
+      if (this.options.clock.monotonic() - at > ABSENT_MS) this.#absent.delete(owner);
     }
     try {
-      return await this.#options.claims.findOwners(partitions, (owner) => this.#absent.has(owner));
+      return await this.options.claims.findOwners(partitions, (owner) => this.#absent.has(owner));
     } catch (error) {
       // Without a leader nothing can be claimed.
       if (error instanceof ConveyorError && RETRYABLE.has(error.code)) return [];
@@ -369,7 +367,7 @@ export class PushRouter {
     if (start === undefined || start.offset === offset) starts.set(key, { epoch, offset });
     else if (start.epoch !== epoch) {
       const { offset: committed = 0n, resetRevision = 0 } =
-        this.#options.plane.localState.offsets.get(id.sourceId)?.get(id.partition) ?? {};
+        this.options.plane.localState.offsets.get(id.sourceId)?.get(id.partition) ?? {};
       const hasFinishedAll = committed >= offset && resetRevision <= start.epoch;
       if (hasFinishedAll) return void starts.set(key, { epoch, offset });
       const { partition, sourceId } = id;
@@ -380,7 +378,7 @@ export class PushRouter {
   }
 
   async #wait({ signal }: PushClient): Promise<void> {
-    const { timers } = this.#options;
+    const { timers } = this.options;
     await sleep(timers, RETRY_INTERVAL_MS, AbortSignal.any([signal, this.#stop.signal]))
       .catch(() => {});
     if (signal.aborted) throw new ConveyorError("cancelled", "the source disconnected");
@@ -406,7 +404,7 @@ export class PushRouter {
     const all = [...found.values()];
     const sourceIds = [...sources];
     if (pipelineIds !== undefined) return { partitions: all, sourceIds };
-    const pipelines = await this.#options.intake.findPipelines(sourceIds, isDraining);
+    const pipelines = await this.options.intake.findPipelines(sourceIds, isDraining);
     const partitions = all.filter(({ sourceId }) =>
       pipelines.get(publicSourceOf(sourceId))?.length
     );
@@ -415,7 +413,7 @@ export class PushRouter {
 
   /** The partition that stores a record or watermark. */
   #placeOf({ sourceId, partition, sequence }: PartitionId & { sequence?: bigint }): PartitionId {
-    const { placement } = this.#options;
+    const { placement } = this.options;
     return {
       sourceId: sequence === 0n ? placement.sourceOfUnnumbered(sourceId) : sourceId,
       partition,
@@ -431,7 +429,7 @@ export class PushRouter {
     results: readonly ResultRange[],
     resumed: ResumedOffsets = new Map(),
   ): void {
-    const { intake, losses } = this.#options;
+    const { intake, losses } = this.options;
     let rest = results.reduce((sum, { count }) => sum + count, 0);
     for (const range of records.ranges) {
       const { id, count, distances } = range;

@@ -35,7 +35,6 @@ const RETRY_INTERVAL_MS: Millis = 500;
  * Records leave the store only after that: a new owner needs everything above the committed offset.
  */
 export class OffsetCommitter {
-  readonly #options: OffsetCommitterOptions;
   readonly #changed = new Set<Partition>();
   readonly #preceding = new Map<string, () => Promise<void>>();
   readonly #counts: ReplicatedCounts;
@@ -46,8 +45,7 @@ export class OffsetCommitter {
   #hasFailed = false;
   #isStopped = false;
 
-  constructor(options: OffsetCommitterOptions) {
-    this.#options = options;
+  constructor(private readonly options: OffsetCommitterOptions) {
     this.#counts = new ReplicatedCounts(options);
   }
 
@@ -83,7 +81,7 @@ export class OffsetCommitter {
 
   /** After a start, makes the ledgers count what a disk with less than before no longer has. */
   async restoreCounts(replayed: readonly DeadLetterKey[], isOlderCopy: boolean): Promise<void> {
-    const { nodeId, plane, buffer, writer } = this.#options;
+    const { nodeId, plane, buffer, writer } = this.options;
     await this.#applyEarlierCommits();
     const { pipelines, finishedCounts } = plane.localState;
     const outdated = new Set(replayed.map(({ pipelineId }) => pipelineId));
@@ -98,7 +96,7 @@ export class OffsetCommitter {
   }
 
   async #run(): Promise<void> {
-    const { timers, logger } = this.#options;
+    const { timers, logger } = this.options;
     while (this.#isDue) {
       this.#isDue = false;
       const partitions = [...this.#changed];
@@ -138,7 +136,7 @@ export class OffsetCommitter {
     let hasMoreCounts = true;
     for (const batch of inPartitionBatches(offsets)) hasMoreCounts = await this.#commitBatch(batch);
     // Bounded, since counts can change faster than they are committed.
-    const { size } = this.#options.plane.localState.pipelines;
+    const { size } = this.options.plane.localState.pipelines;
     for (let sent = 0; hasMoreCounts && sent < size; sent += PARTITION_BATCH_LIMITS.pipelines) {
       hasMoreCounts = await this.#commitBatch([]);
     }
@@ -147,7 +145,7 @@ export class OffsetCommitter {
 
   /** Otherwise the next counts would leave out the records that these offsets have passed. */
   async #applyEarlierCommits(): Promise<void> {
-    const { plane, nodeId, buffer, writer, onRemoved } = this.#options;
+    const { plane, nodeId, buffer, writer, onRemoved } = this.options;
     await plane.read(() => {}, { consistency: "linearizable" });
     const writes = [...buffer.sources()].flatMap((source) => [...source.partitions()])
       .filter(({ numbered }) => !numbered.isEmpty)
@@ -175,14 +173,14 @@ export class OffsetCommitter {
     if (epoch === 0) return undefined;
     const offset = partition.finishedOffset();
     partition.onProposed(offset);
-    const position = await this.#options.positions.find(partition, offset);
+    const position = await this.options.positions.find(partition, offset);
     if (offset <= committedOffset && position === undefined) return undefined;
     return { sourceId, partition: number, epoch, offset, ...(position && { position }) };
   }
 
   /** Returns whether counts may be left to commit. */
   async #commitBatch(offsets: readonly PartitionOffset[]): Promise<boolean> {
-    const { plane, nodeId, buffer, writer, positions, onRemoved } = this.#options;
+    const { plane, nodeId, buffer, writer, positions, onRemoved } = this.options;
     const partitionOf = ({ sourceId, partition }: PartitionOffset) =>
       buffer.source(sourceId).partition(partition);
     const passed = offsets.map((it) => [partitionOf(it), it.offset] as const);
@@ -212,7 +210,7 @@ export class OffsetCommitter {
   }
 
   async #reportWatermark(partition: Partition): Promise<void> {
-    const { plane, writer } = this.#options;
+    const { plane, writer } = this.options;
     const { sourceId, number, watermarks, committedOffset } = partition;
     const watermark = watermarks.findReached(committedOffset);
     if (watermark === undefined) return;

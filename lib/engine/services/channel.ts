@@ -20,7 +20,6 @@ export type Call = (path: string, request: Buffer) => Promise<Buffer>;
 export class Channel {
   /** By service: the records that the process at the address has taken since this node connected. */
   readonly takenCounts = new Map<string, number>();
-  readonly #options: ChannelOptions;
   readonly #connections: ConnectionPool;
   #lastUsedAt: Millis;
   readonly #backoff: CallBackoff;
@@ -29,8 +28,7 @@ export class Channel {
   #lastError: ServiceCallError | undefined;
   #mayHaveNewListener = false;
 
-  constructor(endpoint: Endpoint, options: ChannelOptions) {
-    this.#options = options;
+  constructor(endpoint: Endpoint, private readonly options: ChannelOptions) {
     this.#connections = new ConnectionPool(() => options.connect(endpoint), options);
     this.#backoff = new CallBackoff(options);
     this.#lastUsedAt = options.clock.monotonic();
@@ -66,13 +64,13 @@ export class Channel {
 
   /** Gives a new process at the address the time to register. */
   async awaitRegistration(signal: AbortSignal): Promise<void> {
-    const { timers, limits } = this.#options;
+    const { timers, limits } = this.options;
     await sleep(timers, limits.registrationGraceMs, signal);
     this.#trustListener();
   }
 
   get isIdle(): boolean {
-    const { clock, limits } = this.#options;
+    const { clock, limits } = this.options;
     return this.#openCalls === 0 && clock.monotonic() - this.#lastUsedAt > limits.idleConnectionMs;
   }
 
@@ -99,7 +97,7 @@ export class Channel {
         throw callError;
       } finally {
         this.#openCalls--;
-        this.#lastUsedAt = this.#options.clock.monotonic();
+        this.#lastUsedAt = this.options.clock.monotonic();
       }
     };
   }
@@ -132,7 +130,7 @@ export class Channel {
     if (isDeadConnection || isUnused) this.close();
     if (code !== Code.DEADLINE_EXCEEDED) return;
     // A connection whose packets were dropped takes seconds to recover; a new one works at once.
-    if (++this.#consecutiveTimeouts < this.#options.limits.timeoutsPerConnection) return;
+    if (++this.#consecutiveTimeouts < this.options.limits.timeoutsPerConnection) return;
     this.#consecutiveTimeouts = 0;
     this.close();
   }

@@ -26,16 +26,13 @@ type RepeatedWrite = {
 
 /** Adds the changed ledgers to each write of the record store, and retries failed writes in their order. */
 export class LedgerWrites {
-  readonly #options: LedgerWritesOptions;
   readonly #unfinished = new Set<RepeatedWrite>();
 
-  constructor(options: LedgerWritesOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: LedgerWritesOptions) {}
 
   /** Resolves once the write is on disk; with undefined if the node stops before. */
   async write(write: RecordWrite): Promise<readonly ItemPosition[] | undefined> {
-    const { buffer, repair } = this.#options;
+    const { buffer, repair } = this.options;
     const ledgerChanges = buffer.takeLedgerChanges();
     const repeated: RepeatedWrite = { write, ledgerChanges, attempt: undefined };
     this.#unfinished.add(repeated);
@@ -56,7 +53,7 @@ export class LedgerWrites {
   /** Does not retry. */
   writeOnce(write: RecordWrite): Promise<readonly ItemPosition[]> {
     this.#startUnfinished();
-    return this.#tryWrite(write, this.#options.buffer.takeLedgerChanges());
+    return this.#tryWrite(write, this.options.buffer.takeLedgerChanges());
   }
 
   /** After a repair, the store needs all failed writes in its first commit, and before newer ones. */
@@ -80,15 +77,15 @@ export class LedgerWrites {
       return { key: NOTE_KEYS.ledger(pipelineId), value };
     });
     try {
-      const positions = await this.#options.store.write({
+      const positions = await this.options.store.write({
         ...write,
         notes: [...write.notes ?? [], ...ledgers],
       });
       if (write.removedDeadLetters?.length) {
-        this.#options.onDeadLettersRemoved?.(write.removedDeadLetters);
+        this.options.onDeadLettersRemoved?.(write.removedDeadLetters);
       }
       const data = [write.items, write.packed, write.deadLetters, write.removedDeadLetters];
-      if (data.some((it) => it?.length)) this.#options.onDataWritten?.();
+      if (data.some((it) => it?.length)) this.options.onDataWritten?.();
       return positions;
     } catch (error) {
       for (const { revert } of ledgerChanges) revert();

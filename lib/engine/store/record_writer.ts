@@ -91,15 +91,13 @@ export type FailedRecord = {
 export class RecordWriter {
   /** Until they are committed with the counts. */
   readonly finishedReplays: FinishedReplays[] = [];
-  readonly #options: RecordWriterOptions;
   readonly #writes: LedgerWrites;
   /** The last outcome of each partition that waits for its records to be accepted. */
   readonly #securing = new Map<RecordLog, Promise<boolean>>();
   #lastDeadLetter: number;
   #unnumberedWritten: Promise<boolean> | undefined;
 
-  constructor(options: RecordWriterOptions) {
-    this.#options = options;
+  constructor(private readonly options: RecordWriterOptions) {
     this.#writes = new LedgerWrites(options);
     this.#lastDeadLetter = options.lastDeadLetter ?? 0;
     if (this.#lastDeadLetter > 0) options.store.nextDeadLetterPosition(this.#lastDeadLetter);
@@ -119,7 +117,7 @@ export class RecordWriter {
   }
 
   async raiseLastDeadLetter(position: number): Promise<void> {
-    this.#options.store.nextDeadLetterPosition(position);
+    this.options.store.nextDeadLetterPosition(position);
     if (position > this.#lastDeadLetter) await this.write({ notes: [this.#noteLetter(position)] });
   }
 
@@ -131,7 +129,7 @@ export class RecordWriter {
   /** Records in the requested order; undefined for damaged ones without a copy. */
   async read(positions: readonly ItemPosition[]): Promise<readonly (Uint8Array | undefined)[]> {
     const records = await this.readItems(positions);
-    const { repairRecords } = this.#options;
+    const { repairRecords } = this.options;
     if (repairRecords === undefined || !records.includes(undefined)) return records;
     const moved = await repairRecords(positions.filter((_, i) => records[i] === undefined));
     if (!positions.some((position) => moved.has(position))) return records;
@@ -142,7 +140,7 @@ export class RecordWriter {
   async readItems(
     positions: readonly ItemPosition[],
   ): Promise<readonly (Uint8Array | undefined)[]> {
-    const { store, repair } = this.#options;
+    const { store, repair } = this.options;
     for (;;) {
       try {
         return await store.read(positions);
@@ -168,7 +166,7 @@ export class RecordWriter {
       readonly deadLetters: readonly FailedRecord[];
     },
   ): Promise<void> {
-    const { buffer } = this.#options;
+    const { buffer } = this.options;
     const secured = this.#whenSecured(slice, deadLetters.length > 0);
     if (secured !== undefined && !await secured) return;
     // The partition has begun a new epoch: its records are delivered again.
@@ -185,7 +183,7 @@ export class RecordWriter {
     if (write.stateChanges.length + letters.length === 0) return slice.log.markWritten(slice);
     const written = this.write(write).then((positions) => positions !== undefined);
     if (removed.length > 0) this.#unnumberedWritten = written;
-    const isSafe = letters.length > 0 ? this.#options.protect?.(letters, written) : undefined;
+    const isSafe = letters.length > 0 ? this.options.protect?.(letters, written) : undefined;
     // Otherwise the offset could pass a dead letter that is not on disk, or has no copy.
     if (!await (isSafe ?? written)) return;
     slice.log.markWritten(slice);
@@ -199,7 +197,7 @@ export class RecordWriter {
   #whenSecured({ log, parts }: Slice, hasDeadLetters: boolean): Promise<boolean> | undefined {
     const last = hasDeadLetters ? parts.findLast(({ run }) => run.provisional) : undefined;
     const earlier = this.#securing.get(log);
-    const own = last && this.#options.secure(last.run);
+    const own = last && this.options.secure(last.run);
     if (own === undefined && earlier === undefined) return undefined;
     const secured = Promise.all([earlier, own]).then((results) => !results.includes(false));
     this.#securing.set(log, secured);
@@ -221,7 +219,7 @@ export class RecordWriter {
     slice: Slice,
     { stageId, error }: { readonly stageId: string; readonly error: string },
   ): Promise<void> {
-    if (!await (this.#options.whenStarted?.() ?? true)) return;
+    if (!await (this.options.whenStarted?.() ?? true)) return;
     const records = await this.load(slice.parts);
     const deadLetters = records.toArray().map((record) => {
       // A replayed record has passed the stages before its own.
@@ -235,7 +233,7 @@ export class RecordWriter {
   #removeFinished(log: RecordLog): StateChange[] {
     const removed: RunPart[] = [];
     log.removeWhile(({ run, from, to }) => run.finishedUntil(from, to), (part) => {
-      this.#options.buffer.onRemoved(part);
+      this.options.buffer.onRemoved(part);
       this.#noteReplay(part, false);
       removed.push(part);
     });
@@ -257,7 +255,7 @@ export class RecordWriter {
 
   /** Resolves when a crash after the commit of these offsets would leave the ledgers exact. */
   async prepareCommit(offsets: readonly (readonly [Partition, bigint])[]): Promise<void> {
-    const notes = offsets.flatMap((it) => this.#options.unconfirmed.onProposal(...it));
+    const notes = offsets.flatMap((it) => this.options.unconfirmed.onProposal(...it));
     if (notes.length > 0) await this.writeOnce({ notes });
   }
 
@@ -265,7 +263,7 @@ export class RecordWriter {
   async resolveUnconfirmed(
     committedOf: (partition: Partition) => bigint | undefined,
   ): Promise<void> {
-    const write = this.#options.unconfirmed.resolve(committedOf);
+    const write = this.options.unconfirmed.resolve(committedOf);
     if (write.notes.length > 0) await this.write(write);
   }
 
@@ -281,19 +279,19 @@ export class RecordWriter {
   ): Promise<void> {
     partition.beginEpoch(epoch, committedOffset);
     const removal = this.#removeCommitted(partition, committedOffset, countedUpTo);
-    const dropped = this.#options.buffer.dropProvisional(partition);
-    const restarted = isNew ? this.#options.buffer.restart(partition) : [];
+    const dropped = this.options.buffer.dropProvisional(partition);
+    const restarted = isNew ? this.options.buffer.restart(partition) : [];
     const stateChanges = removal.stateChanges.concat(dropped, restarted);
     const notes = [
       ...removal.notes,
-      ...isNew ? this.#options.unconfirmed.onRemoved(partition) : [],
+      ...isNew ? this.options.unconfirmed.onRemoved(partition) : [],
     ];
     if (!removal.hasRemoved && stateChanges.length + notes.length === 0) return;
     await this.write({ ...removal, stateChanges, notes });
   }
 
   #removeCommitted(partition: Partition, offset: bigint, countedUpTo: bigint): Removal {
-    const { buffer, deadLetterIndex } = this.#options;
+    const { buffer, deadLetterIndex } = this.options;
     const parts: RunPart[] = [];
     const uncounted: (readonly DeadLetterKey[])[] = [];
     const finishedKeys: string[] = [];
@@ -313,7 +311,7 @@ export class RecordWriter {
       removedDeadLetters: uncounted.flat(),
       notes: [
         ...this.notesForKeys(publicSourceOf(partition.sourceId), finishedKeys),
-        ...parts.length > 0 ? this.#options.unconfirmed.onRemoved(partition, offset) : [],
+        ...parts.length > 0 ? this.options.unconfirmed.onRemoved(partition, offset) : [],
       ],
       hasRemoved: parts.length > 0,
     };
@@ -322,7 +320,7 @@ export class RecordWriter {
   /** Notes that keep idempotency keys. They must go into a `write`. */
   notesForKeys(sourceId: string, keys: readonly string[]): NoteChange[] {
     if (keys.length === 0) return [];
-    const { notes, markStored } = this.#options.keys
+    const { notes, markStored } = this.options.keys
       .notesFor(new Map([[sourceId, keys]]));
     markStored();
     return notes;
@@ -330,20 +328,20 @@ export class RecordWriter {
 
   /** Records that are still stored keep theirs. */
   async forgetStoredKeys(sourceId: string): Promise<void> {
-    const notes = this.#options.keys.notesToForget(sourceId);
+    const notes = this.options.keys.notesToForget(sourceId);
     if (notes.length > 0) await this.write({ notes });
   }
 
   /** These records may never have been acknowledged or delivered, so a repetition is no duplicate. */
   #forgetKeys({ sourceId }: Partition, part: RunPart): void {
     if (part.run.keys === undefined) return;
-    const { keys } = this.#options.buffer.source(publicSourceOf(sourceId));
+    const { keys } = this.options.buffer.source(publicSourceOf(sourceId));
     for (const key of keysOf(part)) keys.delete(key);
   }
 
   /** For a partition that has another owner, whose source reads these records again. */
   async dropProvisional(partition: Partition): Promise<void> {
-    const { buffer, unconfirmed } = this.#options;
+    const { buffer, unconfirmed } = this.options;
     const stateChanges = buffer.dropProvisional(partition);
     const notes = unconfirmed.onRemoved(partition);
     if (stateChanges.length + notes.length > 0) await this.write({ stateChanges, notes });
@@ -351,7 +349,7 @@ export class RecordWriter {
 
   /** Removes records that another node has taken over. */
   async removeHandedOver(partition: Partition, parts: readonly HandOverPart[]): Promise<void> {
-    const { buffer, deadLetterIndex } = this.#options;
+    const { buffer, deadLetterIndex } = this.options;
     for (const part of parts) {
       buffer.onRemoved(part, part.pipelineIds);
       partition.removeFirst(part);
@@ -400,7 +398,7 @@ export class RecordWriter {
     { record, stageId, error, attempts, place }: FailedRecord,
     isFirstOfRecord: boolean,
   ): NewDeadLetter {
-    const { nodeId, buffer, store, clock, deadLetterIndex } = this.#options;
+    const { nodeId, buffer, store, clock, deadLetterIndex } = this.options;
     const { run, at } = locate(parts, record.index);
     const sequence = run.first === 0n ? 0n : run.numberAt(at);
     const replayed = run.letters?.[at];

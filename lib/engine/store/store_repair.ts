@@ -21,15 +21,12 @@ type WaitReason = "repair" | DiskUse;
  * the same reason share one attempt.
  */
 export class StoreRepair {
-  readonly #options: StoreRepairOptions;
   readonly #waits = new Map<WaitReason, Promise<boolean>>();
   readonly #wakeUps = new Set<() => void>();
   #isStopped = false;
   #problem = { reason: "", since: 0 };
 
-  constructor(options: StoreRepairOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: StoreRepairOptions) {}
 
   /** Whether the store has a problem that blocks records. */
   get isActive(): boolean {
@@ -52,7 +49,7 @@ export class StoreRepair {
 
   /** Resolves with true once the disk has space, with false when the node stops. */
   waitForDiskSpace(use: DiskUse): Promise<boolean> {
-    const { store } = this.#options;
+    const { store } = this.options;
     const problem = store.failed && this.problem?.reason || "the disk is nearly full";
     return this.#waitFor(use, problem, () => store.hasDiskSpace(use, 0));
   }
@@ -65,14 +62,14 @@ export class StoreRepair {
   #waitFor(reason: WaitReason, problem: string, isMet: () => boolean): Promise<boolean> {
     const current = this.#waits.get(reason);
     if (current !== undefined) return current;
-    this.#problem = { reason: problem, since: this.problem?.since ?? this.#options.clock.wall() };
+    this.#problem = { reason: problem, since: this.problem?.since ?? this.options.clock.wall() };
     const wait = this.#retry(reason, problem, isMet).finally(() => this.#waits.delete(reason));
     this.#waits.set(reason, wait);
     return wait;
   }
 
   async #retry(reason: WaitReason, problem: string, isMet: () => boolean): Promise<boolean> {
-    const { store, logger, onFatal } = this.#options;
+    const { store, logger, onFatal } = this.options;
     logger.error("records are blocked: cannot write to disk", { error: problem, need: reason });
     while (!this.#isStopped) {
       try {
@@ -95,7 +92,7 @@ export class StoreRepair {
   async #sleep(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#wakeUps.add(resolve);
-    const cancel = this.#options.timers.after(RETRY_INTERVAL_MS, resolve);
+    const cancel = this.options.timers.after(RETRY_INTERVAL_MS, resolve);
     await promise;
     cancel();
     this.#wakeUps.delete(resolve);

@@ -53,14 +53,12 @@ export const RECORD_FIELDS = {
  */
 export class CelRecord {
   readonly #record: ConditionRecord;
-  readonly #context: EvaluationContext;
   #hasReadJson = false;
   /** The lists and maps that expressions have read from the payload by name. */
   #paths: Map<unknown, readonly string[]> | undefined;
 
-  constructor(context: EvaluationContext) {
+  constructor(private readonly context: EvaluationContext) {
     this.#record = context.record;
-    this.#context = context;
   }
 
   /** Undefined if the record has no such field. */
@@ -140,7 +138,7 @@ export class CelRecord {
 
   /** It costs the same whether or not an earlier stage has parsed the payload. */
   #chargeJson(): void {
-    if (!this.#hasReadJson) this.#context.consumeSteps(this.#record.payloadSize / UNITS_PER_STEP);
+    if (!this.#hasReadJson) this.context.consumeSteps(this.#record.payloadSize / UNITS_PER_STEP);
     this.#hasReadJson = true;
   }
 }
@@ -149,19 +147,15 @@ function ignore(): void {}
 
 /** Evaluation of conditions on one record. They share its parsed fields and its cost limit. */
 export class EvaluationContext {
-  readonly record: ConditionRecord;
-
   #celRecord: CelRecord | undefined;
   #remainingSteps: number = PIPELINE_LIMITS.recordSteps;
 
   /** `nowMs` is the wall time for `now()`. `warn` gets the reasons why a result may not be what is meant. */
   constructor(
-    record: ConditionRecord,
+    readonly record: ConditionRecord,
     readonly nowMs: number | undefined = undefined,
     readonly warn: Warn = ignore,
-  ) {
-    this.record = record;
-  }
+  ) {}
 
   /** Steps left for further conditions. */
   get remainingSteps(): number {

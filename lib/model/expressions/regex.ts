@@ -32,13 +32,11 @@ export type Match = {
 };
 
 export class Regex {
-  readonly #compiled: RE2JS;
   readonly instructions: number;
   readonly groupCount: number;
   readonly #readsAhead: boolean;
 
-  constructor(compiled: RE2JS) {
-    this.#compiled = compiled;
+  constructor(private readonly compiled: RE2JS) {
     this.instructions = compiled.programSize();
     this.groupCount = compiled.groupCount();
     this.#readsAhead = CHOICE.test(compiled.pattern()) && REPEAT.test(compiled.pattern());
@@ -46,7 +44,7 @@ export class Regex {
 
   /** The numbers of the named groups, in their order. */
   get names(): [string, number][] {
-    return Object.entries<number>(this.#compiled.namedGroups()).sort(([, a], [, b]) => a - b);
+    return Object.entries<number>(this.compiled.namedGroups()).sort(([, a], [, b]) => a - b);
   }
 
   /** Cost of a search in the unit of `PIPELINE_LIMITS.expressionSteps`. */
@@ -62,19 +60,19 @@ export class Regex {
   /** Whether the pattern matches part of `input`. Throws CostLimitError if `input` is too long. */
   matches(input: string): boolean {
     this.#checkLength(input);
-    return this.#compiled.test(input);
+    return this.compiled.test(input);
   }
 
   /** Start and end of the first match and of each group, or -1. The caller limits the input. */
   findBounds(input: string): readonly number[] | undefined {
     // A `matcher` would search twice.
-    return this.#compiled.re2().findSubmatchIndex(input) ?? undefined;
+    return this.compiled.re2().findSubmatchIndex(input) ?? undefined;
   }
 
   /** As in Go, no empty match directly follows another match. Throws like `matches`. */
   *findAll(input: string): Generator<Match, undefined> {
     this.#checkLength(input);
-    const matcher = this.#compiled.matcher(input);
+    const matcher = this.compiled.matcher(input);
     for (let previousEnd = -1; matcher.find();) {
       const [start, end] = [matcher.start(), matcher.end()];
       if (end === previousEnd) continue;

@@ -23,15 +23,12 @@ const NEVER: Matcher = () => false;
 
 /** Compiles the conditions of one pipeline, which share its limits. */
 export class ConditionCompiler {
-  readonly #errors: PipelineErrors;
   readonly #budget: PatternBudget = { instructions: PIPELINE_LIMITS.pipelineInstructions };
   #remainingConditions: number = PIPELINE_LIMITS.conditions;
   #remainingExpressionLength: number = PIPELINE_LIMITS.expressionsLength;
 
   /** `isStored`: arguments that are always wrong fail only the records that reach them. */
-  constructor(errors: PipelineErrors, private readonly isStored = false) {
-    this.#errors = errors;
-  }
+  constructor(private readonly errors: PipelineErrors, private readonly isStored = false) {}
 
   /** If the condition has errors, they are added and the matcher must not be used. */
   compile(path: string, condition: Condition | undefined, depth = 1): Matcher {
@@ -45,7 +42,7 @@ export class ConditionCompiler {
         return ALWAYS;
       case "record_type": {
         const { recordType } = condition;
-        this.#errors.checkString(`${path}.record_type`, recordType);
+        this.errors.checkString(`${path}.record_type`, recordType);
         return ({ record }) => record.recordType === recordType;
       }
       case "metadata_match":
@@ -89,13 +86,13 @@ export class ConditionCompiler {
     path: string,
     { key, pattern }: { readonly key: string; readonly pattern: string },
   ): Matcher {
-    this.#errors.checkId(`${path}.key`, key);
+    this.errors.checkId(`${path}.key`, key);
     const regex = this.#valueOf(`${path}.pattern`, compileRegex(pattern, this.#budget));
     return regex === undefined ? NEVER : (context) => matchesMetadata(regex, key, context);
   }
 
   #compileAll(path: string, conditions: readonly Condition[], depth: number): Matcher[] {
-    if (conditions.length === 0) this.#errors.add(path, "is empty");
+    if (conditions.length === 0) this.errors.add(path, "is empty");
     const matchers: Matcher[] = [];
     for (const [i, condition] of conditions.entries()) {
       if (this.#remainingConditions < 0) break;
@@ -106,7 +103,7 @@ export class ConditionCompiler {
 
   #valueOf<T>(path: string, compiled: Compiled<T>): T | undefined {
     if (compiled.ok) return compiled.value;
-    this.#errors.add(path, compiled.error);
+    this.errors.add(path, compiled.error);
     return undefined;
   }
 
@@ -116,7 +113,7 @@ export class ConditionCompiler {
   }
 
   #fail(path: string, message: string): Matcher {
-    this.#errors.add(path, message);
+    this.errors.add(path, message);
     return NEVER;
   }
 }

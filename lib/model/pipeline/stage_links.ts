@@ -12,12 +12,10 @@ export type StageLink = {
 
 /** The graph of stages. Of several stages with the same id it contains the first. */
 export class StageLinks {
-  readonly #stages: readonly Stage[];
   readonly #indexById = new Map<string, number>();
   readonly #targets: Set<number>[];
 
-  constructor(stages: readonly Stage[]) {
-    this.#stages = stages;
+  constructor(private readonly stages: readonly Stage[]) {
     this.#targets = stages.map(() => new Set());
     stages.forEach(({ id }, i) => {
       if (!this.#indexById.has(id)) this.#indexById.set(id, i);
@@ -30,10 +28,10 @@ export class StageLinks {
     const target = this.#find(errors, toPath, to);
     if (source === undefined || target === undefined) return;
     if (source === target) return errors.add(toPath, `connects ${quote(from)} to itself`);
-    if (this.#stages[source]?.stageType === "sink") {
+    if (this.stages[source]?.stageType === "sink") {
       errors.add(fromPath, `sink ${quote(from)} cannot have outgoing edges`);
     }
-    if (this.#stages[target]?.stageType === "source") {
+    if (this.stages[target]?.stageType === "source") {
       errors.add(toPath, `source ${quote(to)} cannot have incoming edges`);
     }
     this.#targets[source]?.add(target);

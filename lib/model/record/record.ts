@@ -65,8 +65,6 @@ type Rare = {
  * was needed (text, fields, parsed) during a pass. It is encoded only for a service or the store.
  */
 export class StepRecord implements ConditionRecord {
-  /** Differs from this record at most in its payload. */
-  readonly #origin: Uint8Array | ReadBatch;
   readonly #at: number;
   /** Then `#text` or `#object` has the payload. */
   #isChanged = false;
@@ -88,8 +86,12 @@ export class StepRecord implements ConditionRecord {
    * `origin`: an encoded `common.Record`, or the batch that has the record `at`. `index` is that of the
    * source record in the batch that is being delivered.
    */
-  constructor(origin: Uint8Array | ReadBatch, readonly index = 0, at = 0) {
-    this.#origin = origin;
+  constructor(
+    /** Differs from this record at most in its payload. */
+    private readonly origin: Uint8Array | ReadBatch,
+    readonly index = 0,
+    at = 0,
+  ) {
     this.#at = at;
     this.size = origin instanceof ReadBatch
       ? (this.#payloadSize = origin.records.sizeAt(at)) + ENVELOPE_BYTES
@@ -107,7 +109,7 @@ export class StepRecord implements ConditionRecord {
 
   /** The encoded `common.Record`. */
   get bytes(): Uint8Array {
-    const origin = this.#origin;
+    const origin = this.origin;
     if (!this.#isChanged && !(origin instanceof ReadBatch)) return origin;
     return (this.#rare ??= {}).bytes ??= this.#encode(this.#isChanged ? this.text : undefined);
   }
@@ -121,7 +123,7 @@ export class StepRecord implements ConditionRecord {
   }
 
   get #originalPayload(): Uint8Array {
-    const origin = this.#origin;
+    const origin = this.origin;
     if (origin instanceof ReadBatch) return origin.records.payloadAt(this.#at);
     const { from, end } = findPayload(origin);
     // Views of a Node Buffer are several times slower.
@@ -130,7 +132,7 @@ export class StepRecord implements ConditionRecord {
 
   /** The payload, if it is known as text or costs nothing as that. */
   get knownText(): string | undefined {
-    const origin = this.#origin;
+    const origin = this.origin;
     const isCheap = origin instanceof ReadBatch && origin.records.hasTextAt(this.#at);
     return this.#isChanged || isCheap ? this.text : this.#text;
   }
@@ -204,7 +206,7 @@ export class StepRecord implements ConditionRecord {
 
   /** False if `change` has no operation. Costs less than `metadata`. */
   get mayBeChange(): boolean {
-    const origin = this.#origin;
+    const origin = this.origin;
     return !(origin instanceof ReadBatch && origin.records.parts.hasNoChanges);
   }
 
@@ -223,12 +225,12 @@ export class StepRecord implements ConditionRecord {
 
   /** When a node accepted it. Undefined if a service has removed that field. */
   get ingestionTimeMs(): number | undefined {
-    const origin = this.#origin;
+    const origin = this.origin;
     return origin instanceof ReadBatch ? origin.origin.wallMs : findTimeMs(origin, 7);
   }
 
   get #envelope(): Envelope {
-    const origin = this.#origin;
+    const origin = this.origin;
     return (this.#rare ??= {}).envelope ??= origin instanceof ReadBatch
       ? origin.envelopeAt(this.#at)
       : decodeEnvelope(origin);
@@ -236,7 +238,7 @@ export class StepRecord implements ConditionRecord {
 
   /** False if `sourceErrorOf` finds none. Costs less than `metadata`. */
   get mayHaveSourceError(): boolean {
-    const origin = this.#origin;
+    const origin = this.origin;
     return origin instanceof ReadBatch
       ? origin.records.parts.failed.has(this.#at)
       : hasMetadata(origin, ERROR_METADATA);
@@ -244,14 +246,14 @@ export class StepRecord implements ConditionRecord {
 
   /** Undefined unless the source knows its types, and the transforms have kept them. */
   get shape(): Shape | undefined {
-    const origin = this.#origin;
+    const origin = this.origin;
     if (this.#isChanged || !(origin instanceof ReadBatch)) return this.#shape;
     return origin.records.parts.shapeAt?.(this.#at);
   }
 
   /** The shape of its table, while the record is a line of PostgreSQL's `COPY`. */
   get bulkShape(): Shape | undefined {
-    const origin = this.#origin;
+    const origin = this.origin;
     const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
     return isAsRead ? origin.records.parts.payloads.bulk?.shape : undefined;
   }
@@ -289,7 +291,7 @@ export class StepRecord implements ConditionRecord {
   }
 
   get #sourceObject(): JsonObject | undefined {
-    const origin = this.#origin;
+    const origin = this.origin;
     const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
     return isAsRead ? origin.records.objectAt(this.#at) : undefined;
   }
@@ -334,12 +336,12 @@ export class StepRecord implements ConditionRecord {
 
   /** Whether it is `record` with another payload, so that `restore` can make it again. */
   isVersionOf(record: StepRecord): boolean {
-    return this.#isChanged && this.#origin === record.#origin && this.#at === record.#at;
+    return this.#isChanged && this.origin === record.origin && this.#at === record.#at;
   }
 
   /** A version of this record, from its `text`, `size`, `layout` and `shape`. */
   restore(text: string, size: number, layout?: Layout, shape?: Shape): StepRecord {
-    const record = this.#withOrigin(this.#origin, this.#rare?.firstPayload, "");
+    const record = this.#withOrigin(this.origin, this.#rare?.firstPayload, "");
     record.#isChanged = true;
     record.#text = text;
     record.#payloadSize = text.length;
@@ -417,7 +419,7 @@ export class StepRecord implements ConditionRecord {
   withPayload(payload: string | JsonObject, part?: number, label = ""): StepRecord {
     // As if it had been encoded: half of a surrogate pair has no UTF-8.
     const text = typeof payload === "string" ? payload.toWellFormed() : undefined;
-    const origin = part === undefined ? this.#origin : this.#encode("", part);
+    const origin = part === undefined ? this.origin : this.#encode("", part);
     const record = part === undefined
       ? this.#withOrigin(origin, this.#rare?.firstPayload, "")
       : this.#withOrigin(origin, this.firstPayload, `/${part}${label}`);
@@ -439,7 +441,7 @@ export class StepRecord implements ConditionRecord {
 
   /** Undefined if the payload is not UTF-8. */
   #decode(): string | undefined {
-    const origin = this.#origin;
+    const origin = this.origin;
     if (this.#object !== undefined) return this.#object.toString();
     try {
       if (origin instanceof ReadBatch) return origin.records.textAt(this.#at);
@@ -454,7 +456,7 @@ export class StepRecord implements ConditionRecord {
 
   /** `text`: in place of the payload of the origin. */
   #encode(text: string | undefined, part?: number): Uint8Array {
-    const origin = this.#origin;
+    const origin = this.origin;
     const writer = new ProtobufWriter(
       this.size - this.payloadSize + (text?.length ?? this.payloadSize) + 8,
     );

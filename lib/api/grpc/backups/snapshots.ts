@@ -29,17 +29,14 @@ const CONCURRENT_PIPELINES = 8;
 
 /** Snapshots of the replicated state, stored on this node. */
 export class Snapshots {
-  readonly #files: BackupFiles;
-  readonly #context: HandlerContext;
-  readonly #version: string;
   #isCreating = false;
   #temporaryCount = 0;
 
-  constructor(files: BackupFiles, context: HandlerContext, version: string) {
-    this.#files = files;
-    this.#context = context;
-    this.#version = version;
-  }
+  constructor(
+    private readonly files: BackupFiles,
+    private readonly context: HandlerContext,
+    private readonly version: string,
+  ) {}
 
   /** With an empty id, a temporary one is chosen. One at a time, since it keeps old state in memory. */
   async create(requestedId: string, call: Call): Promise<Snapshot> {
@@ -51,9 +48,9 @@ export class Snapshots {
       await this.#removeOldTemporaries();
       const waiting = await this.#countWaitingRecords();
       const [source, state] = await this.#readState(call, (state) => state.freeze());
-      const info = { ...source, ...waiting, createdAt: this.#context.clock.wall() };
+      const info = { ...source, ...waiting, createdAt: this.context.clock.wall() };
       const id = requestedId || this.#temporaryId();
-      return { id, info, bytes: await this.#files.write(id, this.#encode(info, state, call)) };
+      return { id, info, bytes: await this.files.write(id, this.#encode(info, state, call)) };
     } finally {
       this.#isCreating = false;
     }
@@ -70,22 +67,22 @@ export class Snapshots {
     const id = this.#temporaryId();
     const verify = (written: AsyncIterable<Uint8Array>) =>
       verifyBackup(written, "the uploaded file");
-    await this.#files.write(id, decompress(chunks), verify);
+    await this.files.write(id, decompress(chunks), verify);
     return id;
   }
 
   read(id: string): AsyncIterable<Uint8Array> {
-    return this.#files.read(id);
+    return this.files.read(id);
   }
 
   remove(id: string): Promise<boolean> {
-    return this.#files.remove(id);
+    return this.files.remove(id);
   }
 
   async list(): Promise<Snapshot[]> {
     const snapshots: Snapshot[] = [];
-    for (const { id, bytes } of await this.#files.list()) {
-      for await (const beginning of this.#files.read(id)) {
+    for (const { id, bytes } of await this.files.list()) {
+      for await (const beginning of this.files.read(id)) {
         snapshots.push({ id, bytes, info: decodeBackupInfo(beginning, `snapshot ${id}`) });
         break;
       }
@@ -97,10 +94,10 @@ export class Snapshots {
     call: Call,
     select: (state: ReplicatedState) => T,
   ): Promise<[SourceInfo, T]> {
-    const { plane } = this.#context;
+    const { plane } = this.context;
     const { clusterId = "", term } = await plane.status();
     return await plane.read((state, revision) => [{
-      version: this.#version,
+      version: this.version,
       featureVersion: state.featureVersion,
       clusterId,
       revision,
@@ -115,12 +112,12 @@ export class Snapshots {
     for (const chunk of encodeBackup(info, state)) {
       if (call.hasEnded) throw new ConveyorError("cancelled", "call cancelled by the client");
       yield chunk;
-      await sleep(this.#context.timers, RAFT_LIMITS.snapshotPauseMs);
+      await sleep(this.context.timers, RAFT_LIMITS.snapshotPauseMs);
     }
   }
 
   async #countWaitingRecords(): Promise<Pick<BackupInfo, "waitingRecords" | "absentNodes">> {
-    const { plane, progress } = this.#context;
+    const { plane, progress } = this.context;
     const ids = Array.from(plane.localState.pipelines.values(), ({ spec }) => spec.id);
     const absent = new Set<NodeId>();
     let waitingRecords = 0;
@@ -135,13 +132,13 @@ export class Snapshots {
   }
 
   #temporaryId(): string {
-    return `${TEMPORARY_PREFIX}${this.#context.clock.wall()}-${++this.#temporaryCount}`;
+    return `${TEMPORARY_PREFIX}${this.context.clock.wall()}-${++this.#temporaryCount}`;
   }
 
   async #removeOldTemporaries(): Promise<void> {
-    const oldest = this.#context.clock.wall() - BACKUP_LIMITS.temporaryMs;
-    for (const { id, createdAt } of await this.#files.list()) {
-      if (id.startsWith(TEMPORARY_PREFIX) && createdAt < oldest) await this.#files.remove(id);
+    const oldest = this.context.clock.wall() - BACKUP_LIMITS.temporaryMs;
+    for (const { id, createdAt } of await this.files.list()) {
+      if (id.startsWith(TEMPORARY_PREFIX) && createdAt < oldest) await this.files.remove(id);
     }
   }
 }

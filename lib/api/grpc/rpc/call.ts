@@ -21,9 +21,6 @@ const CONSISTENCY_KEY = "x-conveyor-read";
  * of control plane requests, so its abort signal is created only on demand.
  */
 export class Call implements CallOptions {
-  readonly #context: HandlerContext;
-  readonly #method: string;
-  readonly #raw: RawCall;
   readonly #startedAt: number;
   #abort: AbortController | undefined;
   #hasEnded = false;
@@ -31,10 +28,11 @@ export class Call implements CallOptions {
   readonly span: Span | undefined;
   protected readonly isStreaming: boolean = false;
 
-  constructor(context: HandlerContext, method: string, raw: RawCall) {
-    this.#context = context;
-    this.#method = method;
-    this.#raw = raw;
+  constructor(
+    private readonly context: HandlerContext,
+    private readonly method: string,
+    private readonly raw: RawCall,
+  ) {
     this.#startedAt = context.clock.monotonic();
     this.access = new CallAccess(context, method, raw);
     if (context.tracing !== undefined) this.span = startSpan(context.tracing, method, raw.metadata);
@@ -53,7 +51,7 @@ export class Call implements CallOptions {
 
   /** The same object for all calls of one connection; undefined if it is closed, or for a call within the node. */
   get connection(): object | undefined {
-    const session = readProperty(http2StreamOf(this.#raw), "session");
+    const session = readProperty(http2StreamOf(this.raw), "session");
     return typeof session === "object" && session !== null ? session : undefined;
   }
 
@@ -63,7 +61,7 @@ export class Call implements CallOptions {
 
   /** Parses the call's metadata. Throws `invalid_argument` for an unknown consistency. */
   readOptions(): ReadOptions {
-    const values = this.#raw.metadata.get(CONSISTENCY_KEY);
+    const values = this.raw.metadata.get(CONSISTENCY_KEY);
     for (const value of values) {
       if (value !== "stale" && value !== "linearizable") {
         const message = `metadata ${CONSISTENCY_KEY}: must be "stale" or "linearizable", ` +
@@ -79,13 +77,13 @@ export class Call implements CallOptions {
   finish(code: Code): boolean {
     if (this.#hasEnded) return false;
     this.#hasEnded = true;
-    const { clock, observer } = this.#context;
+    const { clock, observer } = this.context;
     const seconds = (clock.monotonic() - this.#startedAt) / 1_000;
     const { isStreaming } = this;
     this.span?.set({ "rpc.grpc.status_code": code });
     this.span?.end(code === Code.OK ? undefined : codeName(code));
     this.access.report(code);
-    observer.onCall?.({ method: this.#method, code: codeName(code), seconds, isStreaming });
+    observer.onCall?.({ method: this.method, code: codeName(code), seconds, isStreaming });
     return true;
   }
 
@@ -94,7 +92,7 @@ export class Call implements CallOptions {
     const status = statusOf(error);
     if (isInternal(error)) {
       const cause = error instanceof Error ? error : String(error);
-      this.#context.logger.error("call failed", { method: this.#method, error: cause });
+      this.context.logger.error("call failed", { method: this.method, error: cause });
     }
     return this.finish(status.code) ? status : undefined;
   }
@@ -104,7 +102,7 @@ export class Call implements CallOptions {
    * emits it after a normal end too, which has no effect. Returns true if this ended the call.
    */
   cancel(): boolean {
-    const isExpired = Number(this.#raw.getDeadline()) <= this.#context.clock.wall();
+    const isExpired = Number(this.raw.getDeadline()) <= this.context.clock.wall();
     if (!this.finish(isExpired ? Code.DEADLINE_EXCEEDED : Code.CANCELLED)) return false;
     (this.#abort ??= new AbortController()).abort();
     return true;

@@ -23,9 +23,6 @@ import { usesNodeRights } from "../../../engine/catalog/mod.ts";
 
 /** What the client of one call may do, and what the audit log records of the call. */
 export class CallAccess {
-  readonly #context: HandlerContext;
-  readonly #method: string;
-  readonly #raw: RawCall;
   readonly #permission: MethodPermission;
   #identity: Identity = ANONYMOUS;
   #names: readonly string[] = [];
@@ -36,10 +33,11 @@ export class CallAccess {
   revision: Revision = 0;
 
   /** `method`: `package.Service/Method` */
-  constructor(context: HandlerContext, method: string, raw: RawCall) {
-    this.#context = context;
-    this.#method = method;
-    this.#raw = raw;
+  constructor(
+    private readonly context: HandlerContext,
+    private readonly method: string,
+    private readonly raw: RawCall,
+  ) {
     this.#permission = permissionOf(method);
   }
 
@@ -57,7 +55,7 @@ export class CallAccess {
    * `unauthenticated` or `permission_denied`.
    */
   admit(): Promise<void> | undefined {
-    const identity = this.#context.guard.identify(this.#raw, this.#permission);
+    const identity = this.context.guard.identify(this.raw, this.#permission);
     if (identity instanceof Promise) return identity.then((known) => this.#checkRole(known));
     this.#checkRole(identity);
     return undefined;
@@ -65,12 +63,12 @@ export class CallAccess {
 
   #checkRole(identity: Identity): void {
     this.#identity = identity;
-    if (isForOwner(this.#permission)) requireOwner(identity, `call ${this.#method}`);
+    if (isForOwner(this.#permission)) requireOwner(identity, `call ${this.method}`);
     if (mayCall(identity, this.#permission)) return;
     const admin = identity.role === "admin" ? "an admin that is not limited to names" : "admin";
     const roles = [admin, ...this.#permission.roles ?? []].join(" or ");
     const message = `${describe(identity)} has the role ${identity.role}; ` +
-      `${this.#method} requires ${roles}`;
+      `${this.method} requires ${roles}`;
     throw new ConveyorError("permission_denied", message);
   }
 
@@ -94,7 +92,7 @@ export class CallAccess {
   confirmInstance(): Promise<void> | undefined {
     const id = this.#instanceId;
     if (id === undefined) return undefined;
-    return this.#context.plane.read(() => {
+    return this.context.plane.read(() => {
       if (!this.#mayUseInstance(id)) this.checkNames([id]);
     }, { consistency: "linearizable" });
   }
@@ -112,7 +110,7 @@ export class CallAccess {
     const action = pipelineId === undefined
       ? `change the offsets of the built-in source ${JSON.stringify(sourceId)}`
       : `change pipeline ${JSON.stringify(pipelineId)}, which has built-in steps or references`;
-    return this.#context.plane.read((state) => {
+    return this.context.plane.read((state) => {
       if (isBuiltInObject(state, changed)) requireOwner(this.#identity, action);
     }, { consistency: "linearizable" });
   }
@@ -121,7 +119,7 @@ export class CallAccess {
   async confirmPipeline(spec: PipelineSpec): Promise<void> {
     if (!isOtherUser(this.#identity)) return;
     if (usesNodeRights(spec)) requireOwner(this.#identity, "apply built-in steps or references");
-    const source = await this.#context.plane.read(
+    const source = await this.context.plane.read(
       (state) => findSharedSource(state, spec),
       { consistency: "linearizable" },
     );
@@ -136,13 +134,13 @@ export class CallAccess {
   checkPushedSources(sourceIds: ReadonlySet<string>): void {
     for (const sourceId of sourceIds) {
       if (!mayBeBuiltInSource(sourceId)) continue;
-      if (!isBuiltInObject(this.#context.plane.localState, { sourceId })) continue;
+      if (!isBuiltInObject(this.context.plane.localState, { sourceId })) continue;
       requireOwner(this.#identity, `push as the built-in source ${JSON.stringify(sourceId)}`);
     }
   }
 
   #mayUseInstance(serviceId: string): boolean {
-    const registered = this.#context.plane.localState.services.get(serviceId);
+    const registered = this.context.plane.localState.services.get(serviceId);
     return mayUseInstance(this.#identity, serviceId, registered?.name);
   }
 
@@ -165,10 +163,10 @@ export class CallAccess {
     const isRefused = code === Code.UNAUTHENTICATED || code === Code.PERMISSION_DENIED;
     if (!this.#isAudited && !isRefused) return;
     const { auditedNames, auditedNameLength } = GRPC_LIMITS;
-    this.#context.audit?.record({
+    this.context.audit?.record({
       client: this.#identity.name,
-      address: this.#raw.getPeer().replace(/:\d+$/, ""),
-      method: this.#method,
+      address: this.raw.getPeer().replace(/:\d+$/, ""),
+      method: this.method,
       names: this.#names.slice(0, auditedNames).map((name) => name.slice(0, auditedNameLength)),
       revision: this.revision,
       status: codeName(code),

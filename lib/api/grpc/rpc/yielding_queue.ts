@@ -13,7 +13,6 @@ export type YieldingQueueOptions<Item> = {
  * are queued only while it yields.
  */
 export class YieldingQueue<Item> {
-  readonly #options: YieldingQueueOptions<Item>;
   #queue: Item[] = [];
   #head = 0;
   #error: Error | undefined;
@@ -21,9 +20,7 @@ export class YieldingQueue<Item> {
   #isYielding = false;
   #isClosed = false;
 
-  constructor(options: YieldingQueueOptions<Item>) {
-    this.#options = options;
-  }
+  constructor(private readonly options: YieldingQueueOptions<Item>) {}
 
   get hasWaiting(): boolean {
     return this.#queue.length > 0;
@@ -56,15 +53,15 @@ export class YieldingQueue<Item> {
     for (let item = this.#queue[this.#head]; item !== undefined; item = this.#queue[this.#head]) {
       if (this.#sliceBytes >= GRPC_LIMITS.sliceBytes) return this.#yield();
       this.#head++;
-      this.#sliceBytes += this.#options.deliver(item);
+      this.#sliceBytes += this.options.deliver(item);
     }
     this.#clear();
-    if (this.#error !== undefined && !this.#isClosed) this.#options.end(this.#error);
+    if (this.#error !== undefined && !this.#isClosed) this.options.end(this.#error);
   }
 
   #yield(): void {
     this.#isYielding = true;
-    this.#options.timers.after(0, () => {
+    this.options.timers.after(0, () => {
       this.#isYielding = false;
       this.#sliceBytes = 0;
       this.#drain();

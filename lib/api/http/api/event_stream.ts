@@ -10,8 +10,6 @@ const KEEPALIVE = new ServerEvent(": keepalive\n\n");
  * waits for it, so a slow client misses events but costs no memory.
  */
 export class EventStream {
-  readonly #response: ServerResponse;
-  readonly #timers: Timers;
   /** Whether the client accepts gzip. */
   readonly #isCompressed: boolean;
   readonly #waiting = new Map<string, ServerEvent>();
@@ -22,12 +20,10 @@ export class EventStream {
 
   /** Sends the headers. */
   constructor(
-    response: ServerResponse,
+    private readonly response: ServerResponse,
     headers: Readonly<Record<string, string>>,
-    timers: Timers,
+    private readonly timers: Timers,
   ) {
-    this.#response = response;
-    this.#timers = timers;
     this.#isCompressed = /\bgzip\b/.test(String(response.req.headers["accept-encoding"] ?? ""));
     response.writeHead(200, {
       ...headers,
@@ -63,7 +59,7 @@ export class EventStream {
 
   /** `data` is JSON. Sends it, or drops it if the client is far behind. Returns whether it was sent. */
   offer(data: string): boolean {
-    const isFull = this.#response.writableLength > API_LIMITS.unreadBytes;
+    const isFull = this.response.writableLength > API_LIMITS.unreadBytes;
     if (this.#closed.signal.aborted || isFull) return false;
     this.#write(ServerEvent.withData(data));
     return true;
@@ -74,7 +70,7 @@ export class EventStream {
     if (failure !== undefined) {
       this.#write(new ServerEvent(`event: failure\ndata: ${failure}\n\n`));
     }
-    this.#response.end();
+    this.response.end();
   }
 
   #flush(): void {
@@ -87,16 +83,16 @@ export class EventStream {
 
   #write(event: ServerEvent): void {
     const bytes = this.#isCompressed ? event.compressed : event.plain;
-    this.#isClientBehind = !this.#response.write(bytes);
+    this.#isClientBehind = !this.response.write(bytes);
     this.#cancelTimer();
-    this.#cancelTimer = this.#timers.after(API_LIMITS.keepaliveMs, () => this.#checkClient());
+    this.#cancelTimer = this.timers.after(API_LIMITS.keepaliveMs, () => this.#checkClient());
   }
 
   #checkClient(unreadMs = 0): void {
     if (!this.#isClientBehind) return this.#write(KEEPALIVE);
-    if (unreadMs >= API_LIMITS.unreadEventMs) return void this.#response.destroy();
+    if (unreadMs >= API_LIMITS.unreadEventMs) return void this.response.destroy();
     const { keepaliveMs } = API_LIMITS;
-    this.#cancelTimer = this.#timers.after(keepaliveMs, () => {
+    this.#cancelTimer = this.timers.after(keepaliveMs, () => {
       this.#checkClient(unreadMs + keepaliveMs);
     });
   }

@@ -44,15 +44,13 @@ export type HttpApiOptions = {
 
 /** Serves the routes of the API by calls of the gRPC interface. */
 export class HttpApi {
-  readonly #options: HttpApiOptions;
   readonly #bodies: BodyReader;
   readonly #rates: RateMeter;
   readonly #streams: EventStreams;
   /** By permissions of the client and path. */
   readonly #watched = new Map<string, WatchedPath>();
 
-  constructor(options: HttpApiOptions) {
-    this.#options = options;
+  constructor(private readonly options: HttpApiOptions) {
     this.#bodies = new BodyReader(options.timers, options.admission);
     this.#rates = new RateMeter(options.clock);
     this.#streams = new EventStreams(options);
@@ -73,7 +71,7 @@ export class HttpApi {
   #toErrorResponse(error: unknown): ApiResponse {
     if (!(error instanceof ConveyorError)) {
       const cause = error instanceof Error ? error : String(error);
-      this.#options.logger.error("http: request failed", { error: cause });
+      this.options.logger.error("http: request failed", { error: cause });
     }
     return toErrorResponse(error);
   }
@@ -92,11 +90,11 @@ export class HttpApi {
       : readQuery(match.name, searchParams);
     const parameters = parseParameters(match.name, { ...given, ...match.parameters });
     const client = { identity, address: request.socket.remoteAddress ?? "" };
-    const { access } = this.#options;
+    const { access } = this.options;
     const { cookie } = request.headers;
     switch (match.name) {
       case "GET /api/openapi.json":
-        return { status: 200, body: openApiDocument(this.#options.version) };
+        return { status: 200, body: openApiDocument(this.options.version) };
       case "GET /api/session":
         return { status: 200, body: getSession(identity, access) };
       case "POST /api/session":
@@ -127,7 +125,7 @@ export class HttpApi {
 
   /** Throws `permission_denied` for requests that another website has caused. */
   #checkOrigin(request: IncomingMessage): void {
-    const { hostnames, access } = this.#options;
+    const { hostnames, access } = this.options;
     const refusal = refuseHost(request, hostnames, access.authenticator.isEnabled);
     if (refusal !== undefined) throw new ConveyorError("permission_denied", refusal);
     if (isSameOrigin(request.headers)) return;
@@ -135,7 +133,7 @@ export class HttpApi {
   }
 
   async #identify(request: IncomingMessage, name: RouteName): Promise<Identity> {
-    const result = await identifyClient(request, ROUTES[name], this.#options.access);
+    const result = await identifyClient(request, ROUTES[name], this.options.access);
     if (!("reason" in result)) return result;
     const code = result.status === 401 ? "unauthenticated" : "permission_denied";
     throw new ConveyorError(code, result.reason);
@@ -164,7 +162,7 @@ export class HttpApi {
   }
 
   #contextOf(client: LocalCallOptions): ApiContext {
-    const calls = this.#options.calls();
+    const calls = this.options.calls();
     if (calls === undefined) {
       throw new ConveyorError("unavailable", "the node is starting", 1_000);
     }
@@ -172,12 +170,12 @@ export class HttpApi {
       call: (method, request) => calls.call(method, request, client),
       stream: (method, request, onMessage) => calls.stream(method, request, client, onMessage),
     };
-    const { clock } = this.#options;
+    const { clock } = this.options;
     return {
       identity: client.identity,
       grpc,
       rates: this.#rates,
-      runTrial: this.#options.runTrial,
+      runTrial: this.options.runTrial,
       now: () => clock.wall(),
     };
   }
@@ -196,8 +194,8 @@ export class HttpApi {
         const { status, body } = await this.#read(name, parameters, client);
         return JSON.stringify({ path, status, body } satisfies Output<"GET /api/events">);
       };
-      const stateSize = name === "GET /api/pipelines/{id}" ? undefined : this.#options.stateSize;
-      const options = { ...this.#options, stateSize };
+      const stateSize = name === "GET /api/pipelines/{id}" ? undefined : this.options.stateSize;
+      const options = { ...this.options, stateSize };
       watched = new WatchedPath(read, options, () => this.#watched.delete(key));
       this.#watched.set(key, watched);
     }

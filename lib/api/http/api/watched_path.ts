@@ -26,22 +26,16 @@ type Listener = (event: ServerEvent) => void;
  * passes on what has changed.
  */
 export class WatchedPath {
-  readonly #read: ReadEvent;
-  readonly #options: WatchOptions;
-  readonly #onUnwatched: () => void;
   readonly #listeners = new Set<Listener>();
   #event: ServerEvent | undefined;
   #sentAt: Millis = 0;
   #cancelTimer: Cancel = () => {};
 
   constructor(
-    read: ReadEvent,
-    options: WatchOptions,
-    onUnwatched: () => void,
+    private readonly read: ReadEvent,
+    private readonly options: WatchOptions,
+    private readonly onUnwatched: () => void,
   ) {
-    this.#read = read;
-    this.#options = options;
-    this.#onUnwatched = onUnwatched;
     void this.#update();
   }
 
@@ -52,13 +46,13 @@ export class WatchedPath {
     return () => {
       if (!this.#listeners.delete(listener) || this.#listeners.size > 0) return;
       this.#cancelTimer();
-      this.#onUnwatched();
+      this.onUnwatched();
     };
   }
 
   async #update(): Promise<void> {
-    const { clock, timers, stateSize } = this.#options;
-    const event = ServerEvent.withData(await this.#read());
+    const { clock, timers, stateSize } = this.options;
+    const event = ServerEvent.withData(await this.read());
     const now = clock.monotonic();
     // Unchanged ones show clients that the connection works.
     if (event.text !== this.#event?.text || now - this.#sentAt >= API_LIMITS.repeatEventMs) {

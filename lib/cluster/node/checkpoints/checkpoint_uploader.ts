@@ -28,12 +28,10 @@ export type CheckpointUploaderOptions = {
  * delay other writes, and published atomically by the last entry.
  */
 export class CheckpointUploader {
-  readonly #options: CheckpointUploaderOptions;
   readonly #limiter: UploadLimiter;
   #uploadCount = 0;
 
-  constructor(options: CheckpointUploaderOptions) {
-    this.#options = options;
+  constructor(private readonly options: CheckpointUploaderOptions) {
     this.#limiter = new UploadLimiter(options.timers);
   }
 
@@ -42,7 +40,7 @@ export class CheckpointUploader {
     { data, ...checkpoint }: NewCheckpoint,
     options: CallOptions,
   ): Promise<Committed<SaveCheckpoint>> {
-    const { plane, entryBytes } = this.#options;
+    const { plane, entryBytes } = this.options;
     const type = "save_checkpoint";
     // The rest of the entry is left for the source offsets.
     if (data.length <= entryBytes / 8) {
@@ -57,7 +55,7 @@ export class CheckpointUploader {
 
   /** See `ControlPlane.upload`. */
   async upload<T>(data: Uint8Array, publish: PublishUpload<T>, options: CallOptions): Promise<T> {
-    const { plane, idPrefix } = this.#options;
+    const { plane, idPrefix } = this.options;
     const release = await this.#limiter.acquire(data.length, options);
     const uploadId = `${idPrefix}-${++this.#uploadCount}`;
     try {
@@ -73,7 +71,7 @@ export class CheckpointUploader {
 
   /** Returns the number of parts. */
   async #stage(uploadId: string, data: Uint8Array, options: CallOptions): Promise<number> {
-    const parts = splitBytes(data, Math.floor(this.#options.entryBytes / 2));
+    const parts = splitBytes(data, Math.floor(this.options.entryBytes / 2));
     let nextPart = 0;
     let hasFailed = false;
     const stageNext = async () => {
@@ -101,7 +99,7 @@ export class CheckpointUploader {
 
   /** Staging a part twice is harmless, so an unknown outcome is retried too. */
   async #stagePart(command: StageCheckpoint, options: CallOptions): Promise<void> {
-    const { plane, clock, timers } = this.#options;
+    const { plane, clock, timers } = this.options;
     const deadline = clock.monotonic() + WAIT_LIMITS.requestMs;
     for (;;) {
       try {
@@ -127,14 +125,11 @@ function notSaved(error: unknown): unknown {
 
 /** Limits concurrent uploads, and the bytes of those that run or wait. */
 class UploadLimiter {
-  readonly #timers: Timers;
   #waiting: Waiter<void>[] = [];
   #runningCount = 0;
   #bytes = 0;
 
-  constructor(timers: Timers) {
-    this.#timers = timers;
-  }
+  constructor(private readonly timers: Timers) {}
 
   /** Waits for a free slot. Returns the function that releases it. */
   async acquire(bytes: number, options: CallOptions): Promise<() => void> {
@@ -158,7 +153,7 @@ class UploadLimiter {
 
   #waitForSlot({ signal }: CallOptions): Promise<void> {
     const timeoutMs = WAIT_LIMITS.requestMs;
-    const options = { timers: this.#timers, timeoutMs, onTimeout: timedOut, signal };
+    const options = { timers: this.timers, timeoutMs, onTimeout: timedOut, signal };
     return waitFor<void>(options, (waiter) => void this.#waiting.push(waiter));
   }
 

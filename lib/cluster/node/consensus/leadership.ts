@@ -7,16 +7,14 @@ type Listener = (status: RaftStatus, previous: RaftStatus) => void;
 
 /** Tracks this node's Raft status: its role, its term and the leader it knows. */
 export class Leadership {
-  readonly #timers: Timers;
   readonly #listeners: Listener[] = [];
   readonly #waiters = new Set<() => void>();
   #status: RaftStatus;
   #lastLeader: NodeId | undefined;
   #changeCount = 0;
 
-  constructor(status: RaftStatus, timers: Timers) {
+  constructor(status: RaftStatus, private readonly timers: Timers) {
     this.#status = status;
-    this.#timers = timers;
   }
 
   get status(): RaftStatus {
@@ -50,7 +48,7 @@ export class Leadership {
   waitForLeader(timeoutMs: Millis, signal?: AbortSignal): Promise<NodeId> {
     let check = () => {};
     const onTimeout = () => noLeader(timeoutMs);
-    return waitFor<NodeId>({ timers: this.#timers, timeoutMs, onTimeout, signal }, (waiter) => {
+    return waitFor<NodeId>({ timers: this.timers, timeoutMs, onTimeout, signal }, (waiter) => {
       check = () => {
         const { leader } = this.#status;
         if (leader !== undefined) waiter.resolve(leader);

@@ -34,7 +34,6 @@ export type LogWriterOptions = {
  * Writes and other log tasks alternate, so that neither waits for more than one of the other.
  */
 export class LogWriter {
-  readonly #options: LogWriterOptions;
   readonly #hangs: HangDetector;
   #queued: Batch = emptyBatch();
   #current: Batch | undefined;
@@ -45,8 +44,7 @@ export class LogWriter {
   #isStopped = false;
   readonly #idleCallbacks: (() => void)[] = [];
 
-  constructor(options: LogWriterOptions) {
-    this.#options = options;
+  constructor(private readonly options: LogWriterOptions) {
     this.#hangs = new HangDetector(options.timers, options.writeTimeoutMs, () => {
       const seconds = options.writeTimeoutMs / 1_000;
       this.#fail(
@@ -135,14 +133,14 @@ export class LogWriter {
     this.#current = batch;
     this.#hangs.begin();
     const { hardState, entries } = batch;
-    const { log, commitIndex } = this.#options;
+    const { log, commitIndex } = this.options;
     log.append({ hardState, entries, commitIndex: commitIndex() })
       .then(() => this.#finish(entries.at(-1)), (error) => this.#fail(error));
   }
 
   /** At most `maxBatchEntries`. Callbacks stay with the rest, because they need all entries. */
   #takeBatch(): Batch {
-    const { maxBatchEntries } = this.#options;
+    const { maxBatchEntries } = this.options;
     const { hardState, entries, callbacks } = this.#queued;
     this.#queued = emptyBatch();
     if (entries.length <= maxBatchEntries) return { hardState, entries, callbacks };
@@ -160,7 +158,7 @@ export class LogWriter {
     if (last !== undefined) this.#last = { index: last.index, term: last.term };
     if (batch.hardState !== undefined) this.#hardState = batch.hardState;
     if (!this.#isStopped) {
-      this.#options.onPersisted({ last: this.#last, hardState: this.#hardState });
+      this.options.onPersisted({ last: this.#last, hardState: this.#hardState });
     }
     for (const callback of batch.callbacks) {
       // `onPersisted` or an earlier callback may have halted the writer.
@@ -176,7 +174,7 @@ export class LogWriter {
     this.#hangs.stop();
     this.#isStopped = true;
     this.#notifyIdle();
-    this.#options.onFailure(error);
+    this.options.onFailure(error);
   }
 
   #notifyIdle(): void {

@@ -6,20 +6,18 @@ const TIMEOUT_ELECTIONS = 3;
 
 /** Tracks when each other member last sent a message. Works on every node, not only on the leader. */
 export class PeerHealth {
-  readonly #clock: Clock;
   readonly #timeoutMs: Millis;
   readonly #startedAt: Millis;
   /** Monotonic time of the last message. */
   readonly #lastMessageAt = new Map<NodeId, Millis>();
 
-  constructor(clock: Clock, electionTimeout: Millis) {
-    this.#clock = clock;
+  constructor(private readonly clock: Clock, electionTimeout: Millis) {
     this.#timeoutMs = TIMEOUT_ELECTIONS * electionTimeout;
     this.#startedAt = clock.monotonic();
   }
 
   onMessage(from: NodeId): void {
-    this.#lastMessageAt.set(from, this.#clock.monotonic());
+    this.#lastMessageAt.set(from, this.clock.monotonic());
   }
 
   forget(removed: RemovedIds): void {
@@ -31,12 +29,12 @@ export class PeerHealth {
   /** Wall-clock time of the last message; undefined if there was none. */
   lastContact(id: NodeId): Millis | undefined {
     if (!this.#lastMessageAt.has(id)) return undefined;
-    return this.#clock.wall() - this.sinceLastContactMs(id);
+    return this.clock.wall() - this.sinceLastContactMs(id);
   }
 
   /** Time since the last message, or since this node started if there was none. */
   sinceLastContactMs(id: NodeId): Millis {
-    return this.#clock.monotonic() - (this.#lastMessageAt.get(id) ?? this.#startedAt);
+    return this.clock.monotonic() - (this.#lastMessageAt.get(id) ?? this.#startedAt);
   }
 
   isHealthy(id: NodeId): boolean {

@@ -27,9 +27,6 @@ type AppendedProposal = Proposal & {
  * Each resolves when its entry is applied.
  */
 export class ProposalQueue {
-  readonly #driver: Pick<RaftDriver, "propose" | "isWriting">;
-  readonly #clock: Pick<Clock, "wall">;
-  readonly #limits: NodeLimits;
   #queue: Proposal[] = [];
   readonly #appended = new Map<number, AppendedProposal>();
   #bytes = 0;
@@ -40,14 +37,10 @@ export class ProposalQueue {
   #tracedCount = 0;
 
   constructor(
-    driver: Pick<RaftDriver, "propose" | "isWriting">,
-    clock: Pick<Clock, "wall">,
-    limits: NodeLimits,
-  ) {
-    this.#driver = driver;
-    this.#clock = clock;
-    this.#limits = limits;
-  }
+    private readonly driver: Pick<RaftDriver, "propose" | "isWriting">,
+    private readonly clock: Pick<Clock, "wall">,
+    private readonly limits: NodeLimits,
+  ) {}
 
   /** The number of proposals without a result. */
   get size(): number {
@@ -70,7 +63,7 @@ export class ProposalQueue {
    */
   submit(command: Uint8Array, span?: Span): Promise<ProposalResult> {
     const bytes = this.#bytes + command.length;
-    const { pendingProposals, pendingProposalBytes } = this.#limits;
+    const { pendingProposals, pendingProposalBytes } = this.limits;
     this.#submittedCount++;
     if (this.size >= pendingProposals || bytes > pendingProposalBytes) {
       this.#failedCount++;
@@ -87,7 +80,7 @@ export class ProposalQueue {
 
   #scheduleFlush(): void {
     // `flush` is called again at the end of every log write.
-    if (this.#isFlushScheduled || this.#driver.isWriting) return;
+    if (this.#isFlushScheduled || this.driver.isWriting) return;
     this.#isFlushScheduled = true;
     queueMicrotask(() => this.flush());
   }
@@ -97,9 +90,9 @@ export class ProposalQueue {
     this.#isFlushScheduled = false;
     if (this.#queue.length === 0) return;
     const group = this.#takeGroup();
-    const now = this.#clock.wall();
+    const now = this.clock.wall();
     for (const { command } of group) stampCommand(command, now);
-    const proposed = this.#driver.propose(group.map(({ command }) => command));
+    const proposed = this.driver.propose(group.map(({ command }) => command));
     if (proposed === undefined) {
       return this.#rejectAll([...group, ...this.#takeAll()], notLeader());
     }
@@ -112,7 +105,7 @@ export class ProposalQueue {
   }
 
   #takeGroup(): Proposal[] {
-    const { groupEntries, groupBytes } = this.#limits;
+    const { groupEntries, groupBytes } = this.limits;
     let bytes = 0;
     const end = this.#queue.findIndex(({ command }, i) => {
       bytes += command.length;

@@ -59,16 +59,14 @@ export type Proposed = { readonly first: LogIndex; readonly term: Term };
 
 /** The only caller of `RaftCore.step`: passes inputs to the core and executes its effects in order. */
 export class RaftDriver {
-  readonly #options: DriverOptions;
   readonly #writer: LogWriter;
   #cancelTick: Cancel = () => {};
   #tickAt = Infinity;
   #persistedTerm: Term;
   #isStopped = false;
 
-  constructor(options: DriverOptions) {
+  constructor(private readonly options: DriverOptions) {
     const { core, log, term, votedFor, limits, handlers } = options;
-    this.#options = options;
     this.#persistedTerm = term;
     this.#writer = new LogWriter({
       log,
@@ -87,12 +85,12 @@ export class RaftDriver {
   }
 
   start(): void {
-    this.#options.handlers.statusChanged(this.#options.core.status);
+    this.options.handlers.statusChanged(this.options.core.status);
     this.step({ type: "tick" });
   }
 
   get core(): RaftCore {
-    return this.#options.core;
+    return this.options.core;
   }
 
   /** True during a write to the log. Proposals should wait, so that the next write takes them all. */
@@ -102,7 +100,7 @@ export class RaftDriver {
 
   step(input: Input): Effect[] {
     if (this.#isStopped) return [];
-    const effects = this.core.step(this.#options.clock.monotonic(), input);
+    const effects = this.core.step(this.options.clock.monotonic(), input);
     for (const effect of effects) {
       // If an effect fails, the ones after it must not happen.
       if (this.#isStopped) return effects;
@@ -127,10 +125,10 @@ export class RaftDriver {
   compact(base: { index: LogIndex; term: Term }): void {
     let index = this.core.basePosition.index;
     while (index < base.index) {
-      index = Math.min(base.index, index + this.#options.limits.compactionStep);
+      index = Math.min(base.index, index + this.options.limits.compactionStep);
       const step = { index, term: this.core.termAt(index)! };
       this.#writer.runBetweenWrites(async () => {
-        await this.#options.log.compact(step);
+        await this.options.log.compact(step);
         this.step({ type: "compacted", base: step });
         return undefined;
       });
@@ -151,7 +149,7 @@ export class RaftDriver {
       this.#writer.discardQueuedEntries();
       install();
       this.step({ type: "restored", snapshot });
-      await this.#options.log.reset(position);
+      await this.options.log.reset(position);
       return position;
     });
   }
@@ -169,7 +167,7 @@ export class RaftDriver {
   }
 
   #execute(effect: Effect): void {
-    const { handlers, transport, probe } = this.#options;
+    const { handlers, transport, probe } = this.options;
     probe?.(effect);
     switch (effect.type) {
       case "persist":
@@ -206,7 +204,7 @@ export class RaftDriver {
   }
 
   #load({ peer, term, from, to }: Extract<Effect, { type: "load" }>): void {
-    const { log, limits } = this.#options;
+    const { log, limits } = this.options;
     // Between writes, so that the entries are not removed or overwritten while they are read.
     this.#writer.runBetweenWrites(async () => {
       const entries = await log.read(from, to, limits.messageBytes);
@@ -229,7 +227,7 @@ export class RaftDriver {
   #onPersisted(term: Term): void {
     if (term === this.#persistedTerm) return;
     this.#persistedTerm = term;
-    this.#options.handlers.termPersisted(term);
+    this.options.handlers.termPersisted(term);
   }
 
   #scheduleTick(): void {
@@ -239,8 +237,8 @@ export class RaftDriver {
     this.#cancelTick();
     if (deadline === Infinity || this.#isStopped) return;
     this.#tickAt = deadline;
-    const delay = Math.max(0, deadline - this.#options.clock.monotonic());
-    this.#cancelTick = this.#options.timers.after(delay, () => {
+    const delay = Math.max(0, deadline - this.options.clock.monotonic());
+    this.#cancelTick = this.options.timers.after(delay, () => {
       this.#tickAt = Infinity;
       this.step({ type: "tick" });
     });

@@ -22,21 +22,18 @@ export type ReadBarrierOptions = {
  * acknowledged anywhere before the call.
  */
 export class ReadBarrier {
-  readonly #options: ReadBarrierOptions;
   #waiting: Waiter<void>[] = [];
   #round: Round | undefined;
   #lastId = 0;
 
-  constructor(options: ReadBarrierOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: ReadBarrierOptions) {}
 
   /**
    * Rejects with `unavailable` when there is no leader, and with `cancelled` when `signal` is
    * aborted.
    */
   wait(signal?: AbortSignal): Promise<void> {
-    const { timers } = this.#options;
+    const { timers } = this.options;
     const options = { timers, timeoutMs: WAIT_LIMITS.requestMs, onTimeout: timedOut, signal };
     return waitFor<void>(options, (waiter) => {
       // A read may not join the current round: its read index may be older than the call.
@@ -47,7 +44,7 @@ export class ReadBarrier {
 
   #startRound(): void {
     if (this.#waiting.length === 0) return;
-    const { driver, timers, retryAfterMs } = this.#options;
+    const { driver, timers, retryAfterMs } = this.options;
     const id = ++this.#lastId;
     const cancelRetry = timers.after(retryAfterMs, () => this.onFailed([id]));
     this.#round = { id, reads: this.#waiting, cancelRetry };
@@ -58,7 +55,7 @@ export class ReadBarrier {
   onReady(ids: readonly number[], index: LogIndex): void {
     const round = this.#takeRound(ids);
     if (round === undefined) return;
-    this.#options.applier.whenApplied(index, () => {
+    this.options.applier.whenApplied(index, () => {
       for (const read of round.reads) read.resolve();
     });
     this.#startRound();
@@ -83,7 +80,7 @@ export class ReadBarrier {
   }
 
   #retry(reads: readonly Waiter<void>[]): void {
-    this.#options.leadership.waitForLeader(WAIT_LIMITS.leaderMs).then(
+    this.options.leadership.waitForLeader(WAIT_LIMITS.leaderMs).then(
       () => {
         for (const read of reads) if (!read.isSettled) this.#waiting.push(read);
         if (this.#round === undefined) this.#startRound();

@@ -25,12 +25,9 @@ export type FeatureManagerOptions = {
  * a member that is down, since the cluster could not remove it below that version.
  */
 export class FeatureManager {
-  readonly #options: FeatureManagerOptions;
   #cancel: Cancel | undefined;
 
-  constructor(options: FeatureManagerOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: FeatureManagerOptions) {}
 
   /** Call when this node becomes the leader. */
   start(): void {
@@ -43,7 +40,7 @@ export class FeatureManager {
   }
 
   #schedule(delay: Millis): void {
-    const { timers, applier, version = FEATURE_VERSION } = this.#options;
+    const { timers, applier, version = FEATURE_VERSION } = this.options;
     if (applier.state.featureVersion >= version) return this.stop();
     const cancel = this.#cancel = timers.after(delay, async () => {
       await this.#raise(version).catch(() => {});
@@ -55,7 +52,7 @@ export class FeatureManager {
   }
 
   async #raise(ownVersion: number): Promise<void> {
-    const { applier, peers, voters, askVersion, propose } = this.#options;
+    const { applier, peers, voters, askVersion, propose } = this.options;
     const asked = peers();
     const answers = await Promise.all(asked.map((id) => askVersion(id).catch(() => undefined)));
     const answering = asked.filter((_, i) => answers[i] !== undefined);

@@ -90,7 +90,6 @@ async function storeMembership(
 type ReportedCluster = NonNullable<Introduction["cluster"]>;
 
 class Formation {
-  readonly #options: FormationOptions;
   /** Raft addresses of the other members. */
   readonly #peers: readonly string[];
   /** Raft addresses of all members, sorted. */
@@ -108,15 +107,14 @@ class Formation {
   /** Starts the next round immediately. */
   #wake: () => void = () => {};
 
-  constructor(options: FormationOptions) {
+  constructor(private readonly options: FormationOptions) {
     const { address } = options.port;
-    this.#options = options;
     this.#addresses = [...new Set([address, ...options.peers])].sort();
     this.#peers = this.#addresses.filter((peer) => peer !== address);
   }
 
   async run(): Promise<Membership> {
-    const { port, signal, timers, logger } = this.#options;
+    const { port, signal, timers, logger } = this.options;
     let lastReport = "";
     let sinceReportMs = 0;
     for (;;) {
@@ -133,7 +131,7 @@ class Formation {
       if (report !== undefined && isDue) {
         const reason = [...this.#failures.values()].sort().join("; ");
         logger.info(report, reason === "" ? {} : { reason });
-        if (this.#joining === undefined) this.#options.onMissingPeers?.(report);
+        if (this.#joining === undefined) this.options.onMissingPeers?.(report);
         lastReport = report;
         sinceReportMs = 0;
       }
@@ -148,7 +146,7 @@ class Formation {
   async #introduceToAll(): Promise<void> {
     const reports = new Map<string, ReportedCluster>();
     await Promise.all(this.#peers.map((address) => this.#introduce(address, reports)));
-    const { nodeId } = this.#options.identity.get();
+    const { nodeId } = this.options.identity.get();
     // A peer that is behind does not know yet that this node was added; a new one has no log at all.
     const withLog = [...reports].filter(([, { members }]) => members.length > 0);
     const withThisNode = withLog.filter(([, { members }]) =>
@@ -161,7 +159,7 @@ class Formation {
 
   /** Adds the cluster of the peer to `reports`, if it has one. */
   async #introduce(address: string, reports: Map<string, ReportedCluster>): Promise<void> {
-    const { port, signal, identity, logger } = this.#options;
+    const { port, signal, identity, logger } = this.options;
     let other: Introduction;
     try {
       other = await port.sendIntroduction(address, this.#ownIntroduction(), signal);
@@ -214,7 +212,7 @@ class Formation {
     const count = this.#rejectionCounts.get(address);
     if (count === undefined) return false;
     this.#rejectionCounts.set(address, count + 1);
-    return count < MAX_IGNORED_REJECTIONS || this.#options.port.address < address;
+    return count < MAX_IGNORED_REJECTIONS || this.options.port.address < address;
   }
 
   /** Why the node at `address` cannot be a member; undefined if it can. */
@@ -223,7 +221,7 @@ class Formation {
     const hasSameAddresses = other.cluster !== undefined ||
       other.addresses.join() === this.#addresses.join();
     if (!isPeer || !hasSameAddresses) return this.#differentAddresses(other);
-    const { nodeId } = this.#options.identity.get();
+    const { nodeId } = this.options.identity.get();
     const isDuplicate = other.nodeId === nodeId ||
       [...this.#introductions].some(([at, { nodeId }]) =>
         at !== address && nodeId === other.nodeId
@@ -232,17 +230,17 @@ class Formation {
   }
 
   #differentAddresses({ address, addresses }: Introduction): string {
-    return `different cluster members: the node at ${this.#options.port.address} was started with ` +
+    return `different cluster members: the node at ${this.options.port.address} was started with ` +
       `${this.#addresses.join(", ")}, the node at ${address} with ${addresses.join(", ")}; ` +
       "--raft-addr and --peers together must name the same members on every node";
   }
 
   /** Joins an existing cluster. Throws FatalError unless this node is one of its members. */
   #join(address: string, { clusterId, members }: ReportedCluster): void {
-    const { nodeId, incarnation } = this.#options.identity.get();
+    const { nodeId, incarnation } = this.options.identity.get();
     const member = members.find(({ id }) => id === nodeId);
     if (
-      member !== undefined && isAwaited(member) && member.address === this.#options.port.address
+      member !== undefined && isAwaited(member) && member.address === this.options.port.address
     ) {
       // With this introduction, the cluster knows that this node has started.
       this.#joining = clusterId;
@@ -256,7 +254,7 @@ class Formation {
 
   /** `member` is the cluster's member with this node's id. `address` is the node that reports it. */
   #notMember(member: Member | undefined, address: string, cluster: ClusterId): string {
-    const { identity, port } = this.#options;
+    const { identity, port } = this.options;
     const { nodeId } = identity.get();
     if (member === undefined) {
       return `cluster ${cluster} at ${address} has no member ${nodeId}; check --node-id and --peers, ` +
@@ -272,8 +270,8 @@ class Formation {
   }
 
   #ownIntroduction(): Introduction {
-    const { nodeId, incarnation, agreed } = this.#options.identity.get();
-    const { address } = this.#options.port;
+    const { nodeId, incarnation, agreed } = this.options.identity.get();
+    const { address } = this.options.port;
     return { nodeId, address, incarnation, addresses: this.#addresses, agreed, cluster: undefined };
   }
 
@@ -285,7 +283,7 @@ class Formation {
     const others = [...this.#introductions.values()];
     if (this.#joining !== undefined || others.length < this.#peers.length) return undefined;
     const membership = membershipOf([this.#ownIntroduction(), ...others]);
-    const { identity } = this.#options;
+    const { identity } = this.options;
     const { agreed } = identity.get();
     if (agreed === undefined) identity.update({ agreed: membership.clusterId });
     else if (agreed !== membership.clusterId) throw new FatalError(OTHER_AGREEMENT);

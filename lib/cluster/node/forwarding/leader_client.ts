@@ -22,13 +22,13 @@ const FORMER_LEADER_MS: Millis = 500;
  * fails with `outcome_unknown`: it may have been executed.
  */
 export class LeaderClient {
-  readonly #transport: Pick<Transport, "request">;
-  readonly #timers: Timers;
   readonly #pending = new Set<PendingRequest>();
 
-  constructor(transport: Pick<Transport, "request">, leadership: Leadership, timers: Timers) {
-    this.#transport = transport;
-    this.#timers = timers;
+  constructor(
+    private readonly transport: Pick<Transport, "request">,
+    leadership: Leadership,
+    private readonly timers: Timers,
+  ) {
     leadership.onChange(({ leader }) => {
       const affected = [...this.#pending].filter((request) => request.leader !== leader);
       if (affected.length === 0) return;
@@ -43,12 +43,12 @@ export class LeaderClient {
   request(leader: NodeId, request: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     const controller = new AbortController();
     const timeoutMs = WAIT_LIMITS.requestMs;
-    const options = { timers: this.#timers, timeoutMs, onTimeout: timedOut, signal };
+    const options = { timers: this.timers, timeoutMs, onTimeout: timedOut, signal };
     let pending: PendingRequest | undefined;
     return waitFor<Uint8Array>(options, (waiter) => {
       pending = { leader, reject: waiter.reject };
       this.#pending.add(pending);
-      this.#transport.request(leader, request, controller.signal).then(
+      this.transport.request(leader, request, controller.signal).then(
         waiter.resolve,
         waiter.reject,
       );

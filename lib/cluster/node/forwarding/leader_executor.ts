@@ -32,11 +32,7 @@ export type LeaderOperation<T> = {
 
 /** Executes operations on the leader: on this node if it is the leader, otherwise by forwarding. */
 export class LeaderExecutor {
-  readonly #options: LeaderExecutorOptions;
-
-  constructor(options: LeaderExecutorOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: LeaderExecutorOptions) {}
 
   /**
    * Retries operations that were certainly not executed, because the leader may have changed.
@@ -44,7 +40,7 @@ export class LeaderExecutor {
    * Creates no timer and no signal unless it has to wait: they would cost a fifth of a write.
    */
   async execute<T>(operation: LeaderOperation<T>, signal?: AbortSignal): Promise<T> {
-    const { nodeId, clock, timers, leadership, client, checkOpen } = this.#options;
+    const { nodeId, clock, timers, leadership, client, checkOpen } = this.options;
     const { executeLocally, request, decodeResponse } = operation;
     const deadline = clock.monotonic() + WAIT_LIMITS.leaderMs;
     for (;;) {

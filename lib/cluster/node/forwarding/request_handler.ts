@@ -56,17 +56,14 @@ type MemberHandler = (request: Uint8Array) => Promise<Uint8Array>;
 
 /** Executes requests on this node, on behalf of other members and of its own clients. */
 export class RequestHandler {
-  readonly #options: RequestHandlerOptions;
   /** Handlers of requests of type `member`. */
   readonly memberHandlers = new Map<MemberTopic, MemberHandler>();
 
-  constructor(options: RequestHandlerOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: RequestHandlerOptions) {}
 
   /** Returns the encoded response. */
   async handle(request: ForwardedRequest, from: NodeId): Promise<Uint8Array> {
-    const { leadership, tracing, status, gate } = this.#options;
+    const { leadership, tracing, status, gate } = this.options;
     switch (request.type) {
       case "propose": {
         if (leadership.status.role !== "leader") throw notLeader();
@@ -116,7 +113,7 @@ export class RequestHandler {
     span?: Span,
     siblingIds: readonly string[] = [],
   ): Promise<ProposalResult> {
-    const { proposals, owners } = this.#options;
+    const { proposals, owners } = this.options;
     if (command.type === "register") return this.#register(command, encoded, span, siblingIds);
     if (command.type !== "claim_partitions") return proposals.submit(encoded, span);
     return owners.claim(
@@ -128,7 +125,7 @@ export class RequestHandler {
 
   /** With one voter, no record is on two disks that count. */
   #withPossibleCopies(claim: ClaimPartitions): ClaimPartitions {
-    const members = this.#options.core.membership?.members ?? [];
+    const members = this.options.core.membership?.members ?? [];
     const lacksHolder = members.some(({ worker }) => worker) &&
       members.filter(({ voter }) => voter).length < 2;
     if (!lacksHolder || claim.copies === undefined) return claim;
@@ -142,48 +139,48 @@ export class RequestHandler {
     span: Span | undefined,
     siblingIds: readonly string[],
   ): Promise<ProposalResult> {
-    const result = await this.#options.proposals.submit(encoded, span);
-    await this.#options.leases.suspendDisplaced(service.serviceId, siblingIds);
+    const result = await this.options.proposals.submit(encoded, span);
+    await this.options.leases.suspendDisplaced(service.serviceId, siblingIds);
     return result;
   }
 
   /** See `OwnerActivity.confirm`. */
   async confirmOwner(owner: NodeId): Promise<Revision> {
-    const revision = await this.#options.owners.confirm(owner);
+    const revision = await this.options.owners.confirm(owner);
     if (revision === undefined) throw notLeader();
     return revision;
   }
 
   changeMembers(change: MembershipChange): Promise<Revision> {
-    return this.#options.memberManager.change(change);
+    return this.options.memberManager.change(change);
   }
 
   /** See `MemberManager.transfer`. */
   // deno-lint-ignore require-await -- errors become rejections
   async transferLeadership(from: NodeId, target: NodeId | undefined): Promise<void> {
-    this.#options.memberManager.transfer(from, target);
+    this.options.memberManager.transfer(from, target);
   }
 
   async #callMemberHandler(topic: MemberTopic, request: Uint8Array): Promise<Uint8Array> {
     const handler = this.memberHandlers.get(topic);
-    if (handler !== undefined && this.#options.gate.isOpen) return await handler(request);
+    if (handler !== undefined && this.options.gate.isOpen) return await handler(request);
     throw new ConveyorError("unavailable", "this node is starting; try again");
   }
 
   async heartbeat(heartbeats: readonly Heartbeat[]): Promise<HeartbeatResult[]> {
-    const results = await this.#options.leases.heartbeat(heartbeats);
+    const results = await this.options.leases.heartbeat(heartbeats);
     if (results === undefined) throw notLeader();
     return results;
   }
 
   async sidecarHeartbeat(heartbeat: SidecarHeartbeat): Promise<SidecarHeartbeatResult> {
-    const result = await this.#options.sidecars.heartbeat(heartbeat);
+    const result = await this.options.sidecars.heartbeat(heartbeat);
     if (result === undefined) throw notLeader();
     return result;
   }
 
   lastHeartbeats(registrations: readonly Registration[]): (Millis | undefined)[] {
-    const { leases } = this.#options;
+    const { leases } = this.options;
     return registrations.map((registration) => leases.lastHeartbeat(registration));
   }
 }

@@ -18,7 +18,6 @@ export type GroupManagerOptions = {
  * so proposing too many is harmless.
  */
 export class GroupManager {
-  readonly #options: GroupManagerOptions;
   /** Groups with steps in the log. */
   readonly #active = new Set<string>();
   /** Incremented by `start`, to ignore proposals that return after a later start. */
@@ -26,9 +25,7 @@ export class GroupManager {
   #isRunning = false;
   #cancelRetry: Cancel | undefined;
 
-  constructor(options: GroupManagerOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: GroupManagerOptions) {}
 
   /** Call when this node becomes the leader. */
   start(): void {
@@ -47,21 +44,21 @@ export class GroupManager {
 
   /** Call after every applied entry. O(1) unless a group needs a step. */
   onApplied(): void {
-    if (this.#isRunning && this.#options.applier.state.groups.rebalancing.size > 0) {
+    if (this.#isRunning && this.options.applier.state.groups.rebalancing.size > 0) {
       this.#rebalanceAll();
     }
   }
 
   #rebalanceAll(): void {
     if (this.#cancelRetry !== undefined) return;
-    for (const groupId of this.#options.applier.state.groups.rebalancing) {
+    for (const groupId of this.options.applier.state.groups.rebalancing) {
       if (this.#active.size >= MAX_CONCURRENT_GROUPS) return;
       if (!this.#active.has(groupId)) this.#rebalance(groupId);
     }
   }
 
   async #rebalance(groupId: string): Promise<void> {
-    const { applier, propose } = this.#options;
+    const { applier, propose } = this.options;
     const run = this.#run;
     this.#active.add(groupId);
     const steps = Math.min(countPendingSteps(applier.state, groupId), MAX_CONCURRENT_STEPS);
@@ -78,7 +75,7 @@ export class GroupManager {
 
   /** Pauses all proposals, because the log may be overloaded. */
   #scheduleRetry(): void {
-    this.#cancelRetry ??= this.#options.timers.after(RETRY_MS, () => {
+    this.#cancelRetry ??= this.options.timers.after(RETRY_MS, () => {
       this.#cancelRetry = undefined;
       this.#rebalanceAll();
     });

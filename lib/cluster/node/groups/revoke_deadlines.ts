@@ -25,14 +25,11 @@ export type RevokeDeadlinesOptions = {
  * lease time, so a member is not evicted because the cluster could not receive its acknowledgement.
  */
 export class RevokeDeadlines {
-  readonly #options: RevokeDeadlinesOptions;
   /** By `toKey`. Undefined while this node is not the leader. */
   #deadlines: ReadonlyMap<string, Millis> | undefined;
   #cancelCheck: Cancel | undefined;
 
-  constructor(options: RevokeDeadlinesOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: RevokeDeadlinesOptions) {}
 
   /** Call when this node becomes the leader. Every revoke gets its full timeout. */
   start(): void {
@@ -52,13 +49,13 @@ export class RevokeDeadlines {
   }
 
   #scheduleCheck(): void {
-    const { applier, timers } = this.#options;
+    const { applier, timers } = this.options;
     if (this.#deadlines === undefined || applier.state.groups.timedRevokes.size === 0) return;
     this.#cancelCheck ??= timers.after(CHECK_INTERVAL_MS, () => this.#check());
   }
 
   #check(): void {
-    const { applier, time } = this.#options;
+    const { applier, time } = this.options;
     const deadlines = new Map<string, Millis>();
     const overdue: TimedRevoke[] = [];
     for (const revoke of [...applier.state.groups.timedRevokes.values()].flat()) {
@@ -76,7 +73,7 @@ export class RevokeDeadlines {
 
   /** A later check proposes a failed eviction again. */
   async #evict({ eviction, timeoutMs }: TimedRevoke): Promise<void> {
-    const { propose, logger } = this.#options;
+    const { propose, logger } = this.options;
     const { outcome } = await propose(eviction).catch(() => undefined) ?? {};
     if (outcome?.ok !== true || !("changed" in outcome.result && outcome.result.changed)) return;
     const { serviceId: service, groupId: group } = eviction;

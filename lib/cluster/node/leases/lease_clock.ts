@@ -23,7 +23,6 @@ export type LeaseTime = Pick<LeaseClock, "elapsed" | "maxElapsed">;
  * two such starts counts, up to two intervals: if it is much longer, contact was lost in between.
  */
 export class LeaseClock {
-  readonly #options: LeaseClockOptions;
   #elapsed: Millis = 0;
   /** Monotonic time up to which lease time has been counted. */
   #countedTo: Millis = 0;
@@ -33,16 +32,14 @@ export class LeaseClock {
   #run = 0;
   #cancelRound: Cancel = () => {};
 
-  constructor(options: LeaseClockOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: LeaseClockOptions) {}
 
   /** Starts at 0. */
   start(): void {
     this.#run++;
     this.#elapsed = 0;
-    this.#countedTo = this.#options.clock.monotonic();
-    this.#scheduleRound(this.#options.intervalMs);
+    this.#countedTo = this.options.clock.monotonic();
+    this.#scheduleRound(this.options.intervalMs);
   }
 
   stop(): void {
@@ -57,7 +54,7 @@ export class LeaseClock {
 
   /** Upper bound of the elapsed time. New deadlines are calculated from it. */
   maxElapsed(): Millis {
-    const now = this.#options.clock.monotonic();
+    const now = this.options.clock.monotonic();
     // A round in progress can count up to its start, and the next one from there.
     const roundStart = Math.max(this.#countedTo, this.#roundStartedAt);
     return this.#elapsed + this.#countable(this.#countedTo, roundStart) +
@@ -65,17 +62,17 @@ export class LeaseClock {
   }
 
   #countable(from: Millis, until: Millis): Millis {
-    const maxCounted = MAX_COUNTED_INTERVALS * this.#options.intervalMs;
+    const maxCounted = MAX_COUNTED_INTERVALS * this.options.intervalMs;
     return Math.max(0, Math.min(until - from, maxCounted));
   }
 
   #scheduleRound(delay: Millis): void {
-    const { timers } = this.#options;
+    const { timers } = this.options;
     this.#cancelRound = timers.after(Math.max(0, delay), () => void this.runRound());
   }
 
   async runRound(): Promise<void> {
-    const { clock, confirmLeadership, intervalMs } = this.#options;
+    const { clock, confirmLeadership, intervalMs } = this.options;
     const run = this.#run;
     const startedAt = this.#roundStartedAt = clock.monotonic();
     const isConfirmed = await confirmLeadership().then(() => true, () => false);
@@ -88,7 +85,7 @@ export class LeaseClock {
   #count(startedAt: Millis, confirmedAt: Millis): void {
     this.#elapsed += this.#countable(this.#countedTo, startedAt);
     // After a slow round it is unknown for how much of it there was contact: none of it counts.
-    const isSlow = confirmedAt - startedAt > MAX_COUNTED_INTERVALS * this.#options.intervalMs;
+    const isSlow = confirmedAt - startedAt > MAX_COUNTED_INTERVALS * this.options.intervalMs;
     this.#countedTo = isSlow ? confirmedAt : startedAt;
   }
 }

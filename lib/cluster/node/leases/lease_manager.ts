@@ -58,7 +58,6 @@ export type LeaseManagerOptions = {
  * leader then starts its own full TTL after the heartbeat.
  */
 export class LeaseManager {
-  readonly #options: LeaseManagerOptions;
   readonly #time: LeaseClock;
   /** Undefined while this node is not the leader. */
   #leases: LeaseTable | undefined;
@@ -74,8 +73,7 @@ export class LeaseManager {
   #expiredCount = 0;
   #removedCount = 0;
 
-  constructor(options: LeaseManagerOptions) {
-    this.#options = options;
+  constructor(private readonly options: LeaseManagerOptions) {
     this.#time = new LeaseClock(options);
   }
 
@@ -99,7 +97,7 @@ export class LeaseManager {
     this.#time.start();
     this.#leases = new LeaseTable(this.#time.elapsed());
     this.#drains = new DrainTable();
-    this.#initialServices = this.#options.applier.state.services.toArray();
+    this.#initialServices = this.options.applier.state.services.toArray();
     this.#grantedCount = 0;
     this.#grantInitial();
     this.#scheduleCheck();
@@ -113,12 +111,12 @@ export class LeaseManager {
       this.#grantIfMissing(services[this.#grantedCount++]!.serviceId);
     }
     if (end < services.length) {
-      this.#cancelGrants = this.#options.timers.after(0, () => this.#grantInitial());
+      this.#cancelGrants = this.options.timers.after(0, () => this.#grantInitial());
     } else this.#initialServices = [];
   }
 
   #grantIfMissing(serviceId: string): void {
-    const service = this.#options.applier.state.services.get(serviceId);
+    const service = this.options.applier.state.services.get(serviceId);
     if (service !== undefined && !this.#leases?.has(serviceId)) this.#grant(service);
   }
 
@@ -157,7 +155,7 @@ export class LeaseManager {
    * their next heartbeat, except for `siblingIds`. Fails with `outcome_unknown`, after which a client registers again.
    */
   async suspendDisplaced(serviceId: string, siblingIds: readonly string[] = []): Promise<void> {
-    const { services, pipelines } = this.#options.applier.state;
+    const { services, pipelines } = this.options.applier.state;
     const service = services.get(serviceId);
     const neighbours = service ? services.addresses.findDisplaced(service, pipelines) : [];
     const displaced = neighbours.filter((it) => !siblingIds.includes(it.serviceId));
@@ -172,7 +170,7 @@ export class LeaseManager {
   }
 
   async #suspend({ serviceId, registrationId }: Service, newerId: string): Promise<void> {
-    const { propose, logger } = this.#options;
+    const { propose, logger } = this.options;
     this.#grantIfMissing(serviceId);
     // `maxElapsed` falls after a slow round, and a deadline above it would look like a heartbeat.
     this.#leases?.cutShort(serviceId, this.#time.elapsed());
@@ -188,7 +186,7 @@ export class LeaseManager {
     const leases = this.#leases;
     if (leases === undefined) return undefined;
     this.#heartbeatCount += heartbeats.length;
-    const [now, wall] = [this.#time.maxElapsed(), this.#options.clock.wall()];
+    const [now, wall] = [this.#time.maxElapsed(), this.options.clock.wall()];
     const proposals: Promise<unknown>[] = [];
     /** For each heartbeat; undefined if it is not acknowledged. */
     const remainingTtls = heartbeats.map((heartbeat) => {
@@ -201,7 +199,7 @@ export class LeaseManager {
       return lease.remainingTtlMs;
     });
     // If a proposal fails, the lease is still renewed: the next heartbeat reports the same changes.
-    await Promise.all([this.#options.confirmLeadership(), Promise.allSettled(proposals)]);
+    await Promise.all([this.options.confirmLeadership(), Promise.allSettled(proposals)]);
     if (leases !== this.#leases) return undefined;
     const waited = this.#time.maxElapsed() - now;
     return heartbeats.map((heartbeat, i) => this.#result(heartbeat, remainingTtls[i], waited));
@@ -212,7 +210,7 @@ export class LeaseManager {
     isExpired: boolean,
     proposals: Promise<unknown>[],
   ): void {
-    const { applier, propose } = this.#options;
+    const { applier, propose } = this.options;
     if (isExpired) proposals.push(propose({ type: "renew_lease", serviceId, registrationId }));
     if (health !== undefined && this.#isHealthChange(serviceId, health)) {
       proposals.push(propose({ type: "report_health", serviceId, registrationId, health }));
@@ -229,7 +227,7 @@ export class LeaseManager {
     remainingTtl: Millis | undefined,
     waited: Millis,
   ): HeartbeatResult {
-    const service = this.#options.applier.state.services.get(serviceId);
+    const service = this.options.applier.state.services.get(serviceId);
     // The service may have been replaced or removed since the heartbeat arrived.
     if (remainingTtl === undefined || service?.registrationId !== registrationId) {
       return { serviceId, acknowledged: false, remainingTtlMs: 0 };
@@ -241,7 +239,7 @@ export class LeaseManager {
   }
 
   #pendingCommands(service: Service): HeartbeatCommands | undefined {
-    const pending = getHeartbeatCommands(this.#options.applier.state, service);
+    const pending = getHeartbeatCommands(this.options.applier.state, service);
     if (pending === undefined || service.drain === undefined) return pending;
     const timeout = this.#drains.notify(service.serviceId, this.#time.maxElapsed());
     const commands = pending.commands.map((command) =>
@@ -256,7 +254,7 @@ export class LeaseManager {
   }
 
   #isHealthChange(serviceId: string, health: ServiceHealth): boolean {
-    const current = this.#options.applier.state.services.get(serviceId)?.health;
+    const current = this.options.applier.state.services.get(serviceId)?.health;
     return current === undefined || !isSameHealth(current, health);
   }
 
@@ -269,7 +267,7 @@ export class LeaseManager {
   }
 
   #scheduleCheck(): void {
-    this.#cancelCheck = this.#options.timers.after(CHECK_INTERVAL_MS, () => this.#check());
+    this.#cancelCheck = this.options.timers.after(CHECK_INTERVAL_MS, () => this.#check());
   }
 
   #check(): void {
@@ -296,6 +294,6 @@ export class LeaseManager {
   }
 
   async #tryPropose(command: Command): Promise<void> {
-    await this.#options.propose(command).catch(() => {});
+    await this.options.propose(command).catch(() => {});
   }
 }

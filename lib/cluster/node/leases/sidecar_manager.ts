@@ -44,7 +44,6 @@ const NOT_ACKNOWLEDGED: SidecarHeartbeatResult = { acknowledged: false, assign: 
  * Heartbeats of sidecars carry no registration id, so they apply to the current registration.
  */
 export class SidecarManager {
-  readonly #options: SidecarManagerOptions;
   /** Undefined while this node is not the leader. */
   #leases: LeaseTable | undefined;
   #drains = new DrainTable();
@@ -56,18 +55,16 @@ export class SidecarManager {
   #repeats = new RepeatSchedule();
   #cancelCheck: Cancel = () => {};
 
-  constructor(options: SidecarManagerOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: SidecarManagerOptions) {}
 
   /** Call when this node becomes the leader. Every lease gets a full TTL. */
   start(): void {
     if (this.#leases !== undefined) return;
-    this.#leases = new LeaseTable(this.#options.time.elapsed());
+    this.#leases = new LeaseTable(this.options.time.elapsed());
     this.#drains = new DrainTable();
     this.#sentRevocations.clear();
     this.#repeats = new RepeatSchedule();
-    for (const sidecar of this.#options.applier.state.sidecars.values()) this.#grant(sidecar);
+    for (const sidecar of this.options.applier.state.sidecars.values()) this.#grant(sidecar);
     this.#scheduleCheck();
   }
 
@@ -92,7 +89,7 @@ export class SidecarManager {
 
   #onExpiryChange(sidecar: Sidecar): void {
     const { sidecarId, registrationId, leaseExpired } = sidecar;
-    const now = this.#options.time.maxElapsed();
+    const now = this.options.time.maxElapsed();
     const result = this.#leases?.setExpired(sidecarId, leaseExpired, now, removalDelay(sidecar));
     if (!result?.needsRenewal) return;
     this.#tryPropose({ type: "renew_sidecar_lease", sidecarId, registrationId });
@@ -105,7 +102,7 @@ export class SidecarManager {
   async heartbeat(heartbeat: SidecarHeartbeat): Promise<SidecarHeartbeatResult | undefined> {
     const leases = this.#leases;
     if (leases === undefined) return undefined;
-    const { applier, propose, clock, time, confirmLeadership } = this.#options;
+    const { applier, propose, clock, time, confirmLeadership } = this.options;
     const { state } = applier;
     const sidecar = state.sidecars.get(heartbeat.sidecarId);
     const proposals: Promise<unknown>[] = [];
@@ -146,7 +143,7 @@ export class SidecarManager {
 
   #result(heartbeat: SidecarHeartbeat): SidecarHeartbeatResult {
     const { sidecarId, appliedVersions } = heartbeat;
-    const { state } = this.#options.applier;
+    const { state } = this.options.applier;
     const sidecar = state.sidecars.get(sidecarId);
     if (sidecar === undefined) return NOT_ACKNOWLEDGED;
     const pending = getPendingAssignments(state, sidecarId, appliedVersions);
@@ -158,7 +155,7 @@ export class SidecarManager {
     const result = { acknowledged: true, assign, revoke };
     if (!sidecar.draining) return result;
     const pipelineIds = state.sidecars.assignmentsOf(sidecarId).map(({ pipelineId }) => pipelineId);
-    const timeout = this.#drains.notify(sidecarId, this.#options.time.maxElapsed());
+    const timeout = this.#drains.notify(sidecarId, this.options.time.maxElapsed());
     return { ...result, drain: { pipelineIds, timeout } };
   }
 
@@ -173,7 +170,7 @@ export class SidecarManager {
       this.#repeats.delete(registrationId);
       return takeFitting(unconfirmed);
     }
-    const { applier: { state }, time } = this.#options;
+    const { applier: { state }, time } = this.options;
     const toSent = (assignment: PipelineAssignment) => toSentAssignment(state, sidecar, assignment);
     const promptRepeats = reportsVersions ? SIDECAR_LIMITS.promptRepeats : 0;
     const policy = { promptRepeats, firstPauseMs: 2 * heartbeatInterval };
@@ -184,23 +181,23 @@ export class SidecarManager {
     const { sidecarId, registrationId, heartbeatInterval, leaseExpired: isExpired } = sidecar;
     const ttl = toLeaseTtl(heartbeatInterval);
     const lease = { serviceId: sidecarId, registrationId, ttl, isExpired };
-    this.#leases?.grant(lease, this.#options.time.maxElapsed(), removalDelay(sidecar));
+    this.#leases?.grant(lease, this.options.time.maxElapsed(), removalDelay(sidecar));
     if (sidecar.draining) this.#startDrain(sidecar);
   }
 
   #startDrain({ sidecarId: serviceId, registrationId }: Sidecar): void {
     const drain = { timeout: SIDECAR_LIMITS.drainTimeoutMs };
-    this.#drains.add({ serviceId, registrationId, drain }, this.#options.time.maxElapsed());
+    this.#drains.add({ serviceId, registrationId, drain }, this.options.time.maxElapsed());
   }
 
   #scheduleCheck(): void {
-    this.#cancelCheck = this.#options.timers.after(CHECK_INTERVAL_MS, () => this.#check());
+    this.#cancelCheck = this.options.timers.after(CHECK_INTERVAL_MS, () => this.#check());
   }
 
   #check(): void {
     const leases = this.#leases;
     if (leases === undefined) return;
-    const now = this.#options.time.elapsed();
+    const now = this.options.time.elapsed();
     for (const action of leases.takeDue(now)) {
       const { kind, serviceId: sidecarId, registrationId } = action;
       const type = kind === "expire" ? "expire_sidecar_lease" : "remove_sidecar";
@@ -215,7 +212,7 @@ export class SidecarManager {
 
   /** A failed proposal is repeated by a later check or heartbeat. */
   async #tryPropose(command: Command): Promise<void> {
-    await this.#options.propose(command).catch(() => {});
+    await this.options.propose(command).catch(() => {});
   }
 }
 

@@ -49,7 +49,6 @@ type PendingChange = {
 
 /** Changes the members of the cluster while this node is the leader, one at a time. */
 export class MemberManager {
-  readonly #options: MemberManagerOptions;
   readonly #catchUp: CatchUp;
   /** Changes in the log, by index. */
   readonly #pending = new Map<LogIndex, PendingChange>();
@@ -58,8 +57,7 @@ export class MemberManager {
   #isRunning = false;
   #cancelCheck: Cancel | undefined;
 
-  constructor(options: MemberManagerOptions) {
-    this.#options = options;
+  constructor(private readonly options: MemberManagerOptions) {
     this.#catchUp = new CatchUp(options.electionTimeout);
   }
 
@@ -94,7 +92,7 @@ export class MemberManager {
    * `unavailable` if it can succeed later.
    */
   async change(change: MembershipChange): Promise<LogIndex> {
-    const { applier, nodeId } = this.#options;
+    const { applier, nodeId } = this.options;
     const membership = this.#membership();
     if (change.type === "add") {
       this.#checkAdded(change.id, change.address, membership);
@@ -111,7 +109,7 @@ export class MemberManager {
     const { removedNodes } = applier.state;
     // A leader that is being removed starts no other removal: no voter might remain.
     if (change.id === nodeId || (removedNodes.has(nodeId) && !removedNodes.has(change.id))) {
-      this.#options.driver.step({ type: "transfer_leadership" });
+      this.options.driver.step({ type: "transfer_leadership" });
       throw new ConveyorError("unavailable", `node ${nodeId} hands over the lead first; try again`);
     }
     this.#checkInactive(change.id);
@@ -123,7 +121,7 @@ export class MemberManager {
   /** Also removes a worker that has got its id, but has never joined. */
   async #removeWorker(change: Removal, membership: Membership): Promise<LogIndex> {
     if (change.type === "remove") this.#checkInactive(change.id);
-    const { removedNodes } = this.#options.applier.state;
+    const { removedNodes } = this.options.applier.state;
     if (!removedNodes.has(change.id)) await this.#forget(change, membership);
     // Many workers can leave at once, and only one change of members is possible at a time.
     this.#scheduleCheck();
@@ -131,14 +129,14 @@ export class MemberManager {
   }
 
   #checkInactive(id: NodeId): void {
-    const { applier, isActiveOwner } = this.#options;
+    const { applier, isActiveOwner } = this.options;
     if (applier.state.offsets.ownedCount(id) === 0 || !isActiveOwner(id)) return;
     const message = `node ${id} may still deliver records; try again in some seconds`;
     throw new ConveyorError("unavailable", message);
   }
 
   #checkEnrolled(id: NodeId, incarnation: string): void {
-    const { workers } = this.#options.applier.state.removedNodes;
+    const { workers } = this.options.applier.state.removedNodes;
     if (findWorker(workers, id)?.incarnation === incarnation) return;
     throw new ConveyorError("failed_precondition", `node ${id} is not a worker of this cluster`);
   }
@@ -157,11 +155,11 @@ export class MemberManager {
     };
     this.#removals.add(command);
     try {
-      await this.#options.propose(command);
+      await this.options.propose(command);
     } finally {
       this.#removals.delete(command);
     }
-    if (this.#options.applier.state.removedNodes.has(nodeId)) return;
+    if (this.options.applier.state.removedNodes.has(nodeId)) return;
     const message =
       `node ${nodeId} may have the only copy of some records; try again in some seconds`;
     throw new ConveyorError("unavailable", message);
@@ -169,7 +167,7 @@ export class MemberManager {
 
   #isBeingRemoved(id: NodeId): boolean {
     if (!this.#membership().members.some((member) => member.id === id)) return false;
-    return this.#options.applier.state.removedNodes.has(id) ||
+    return this.options.applier.state.removedNodes.has(id) ||
       this.#removals.values().some(({ nodeId }) => nodeId === id);
   }
 
@@ -178,7 +176,7 @@ export class MemberManager {
    * already.
    */
   transfer(from: NodeId, target: NodeId | undefined): void {
-    const { driver, nodeId, isHealthy } = this.#options;
+    const { driver, nodeId, isHealthy } = this.options;
     if (nodeId !== from || nodeId === target) return;
     const { members } = this.#membership();
     const isPossible = members.some(({ id, voter }) =>
@@ -197,13 +195,13 @@ export class MemberManager {
   }
 
   #membership(): Membership {
-    const { membership } = this.#options.driver.core;
+    const { membership } = this.options.driver.core;
     if (this.#isRunning && membership !== undefined) return membership;
     throw new ConveyorError("unavailable", "this node is not the leader; try again");
   }
 
   #checkAdded(id: NodeId, address: string, { members }: Membership): void {
-    const { applier, address: ownAddress } = this.#options;
+    const { applier, address: ownAddress } = this.options;
     const { workers } = applier.state.removedNodes;
     if (isReservedId(workers, id)) {
       const message = `the id ${id} is reserved for workers: choose one below ${workers.baseId}`;
@@ -221,7 +219,7 @@ export class MemberManager {
   }
 
   #plan(change: MembershipChange): Membership | undefined {
-    const { isHealthy, nodeId, address } = this.#options;
+    const { isHealthy, nodeId, address } = this.options;
     const membership = this.#membership();
     const isSelf = (id: NodeId) => id === nodeId;
     const members = changeMembers(membership, change, (id) => isSelf(id) || isHealthy(id));
@@ -238,7 +236,7 @@ export class MemberManager {
     if (membership === undefined) return this.#confirmUnchanged();
     const entry = { kind: "membership", data: encodeMembership(membership) } as const;
     const { promise, resolve, reject } = Promise.withResolvers<LogIndex>();
-    const { driver } = this.#options;
+    const { driver } = this.options;
     const first = driver.core.lastPosition.index + 1;
     // First, since a single node can apply the entry at once.
     this.#pending.set(first, { term: driver.core.status.term, resolve, reject });
@@ -252,13 +250,13 @@ export class MemberManager {
 
   /** A repeated change has succeeded only once its first attempt is committed: that can be undone. */
   #confirmUnchanged(): LogIndex {
-    if (this.#membership().index > this.#options.driver.core.commitIndex) throw notNow();
+    if (this.#membership().index > this.options.driver.core.commitIndex) throw notNow();
     return 0;
   }
 
   #scheduleCheck(): void {
     if (!this.#isRunning) return;
-    this.#cancelCheck ??= this.#options.timers.after(this.#options.intervalMs, () => {
+    this.#cancelCheck ??= this.options.timers.after(this.options.intervalMs, () => {
       this.#cancelCheck = undefined;
       this.#check();
     });
@@ -266,7 +264,7 @@ export class MemberManager {
 
   /** Promotes learners that have caught up, and completes removals of an earlier leader. */
   #check(): void {
-    const { driver: { core }, applier, clock } = this.#options;
+    const { driver: { core }, applier, clock } = this.options;
     const { members } = this.#membership();
     const learners = members.filter((member) =>
       !member.voter && !member.worker && !isAwaited(member)

@@ -39,20 +39,17 @@ type Term = {
  * A cluster's only voter does not renew its confirmation, so it counts as confirmed until there is a second voter.
  */
 export class OwnerActivity {
-  readonly #options: OwnerActivityOptions;
   /** Undefined while this node is not the leader. */
   #term: Term | undefined;
 
-  constructor(options: OwnerActivityOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: OwnerActivityOptions) {}
 
   /**
    * Call when this node becomes the leader. It does not know whom the previous one has confirmed, so
    * every owner counts as confirmed now.
    */
   start(): void {
-    const startedAt = this.#options.clock.monotonic();
+    const startedAt = this.options.clock.monotonic();
     this.#term ??= { startedAt, askedAt: new Map(), claims: new Set() };
     this.#confirmSoleVoter(this.#term, startedAt);
   }
@@ -71,12 +68,12 @@ export class OwnerActivity {
     const term = this.#term;
     if (term === undefined) return undefined;
     // First, so that no later claim is let through.
-    const now = this.#options.clock.monotonic();
+    const now = this.options.clock.monotonic();
     if (!term.askedAt.has(owner)) this.#forgetAbsent(term, now);
     term.askedAt.set(owner, now);
     this.#confirmSoleVoter(term, now);
-    await Promise.all([this.#options.confirmLeadership(), ...term.claims]);
-    return this.#term === term ? this.#options.applier.index : undefined;
+    await Promise.all([this.options.confirmLeadership(), ...term.claims]);
+    return this.#term === term ? this.options.applier.index : undefined;
   }
 
   /**
@@ -88,7 +85,7 @@ export class OwnerActivity {
     submit: (command: Uint8Array) => Promise<ProposalResult>,
     proposer: NodeId = command.nodeId,
   ): Promise<ProposalResult> {
-    const { applier, members } = this.#options;
+    const { applier, members } = this.options;
     const isAllowed = this.#findAllowed(command, applier.state, proposer);
     const partitions = command.partitions.filter((_, i) => isAllowed[i]);
     if (partitions.length === 0) {
@@ -107,7 +104,7 @@ export class OwnerActivity {
 
   /** Whether the owner may still deliver records. */
   isActive(owner: NodeId): boolean {
-    return !this.#isAbsent(owner, this.#options.clock.monotonic());
+    return !this.#isAbsent(owner, this.options.clock.monotonic());
   }
 
   #findAllowed(
@@ -115,7 +112,7 @@ export class OwnerActivity {
     { offsets }: ReplicatedState,
     proposer: NodeId,
   ): boolean[] {
-    const now = this.#options.clock.monotonic();
+    const now = this.options.clock.monotonic();
     return partitions.map(({ sourceId, partition }) => {
       const { owner } = offsets.ownership(sourceId, partition);
       return owner === undefined || owner === nodeId || owner === proposer ||
@@ -127,18 +124,18 @@ export class OwnerActivity {
     if (this.#term === undefined) return false;
     this.#confirmSoleVoter(this.#term, now);
     const { askedAt, startedAt } = this.#term;
-    return now - (askedAt.get(owner) ?? startedAt) >= this.#options.ownerTimeoutMs;
+    return now - (askedAt.get(owner) ?? startedAt) >= this.options.ownerTimeoutMs;
   }
 
   /** Each worker has a new id, so the entries would only grow. */
   #forgetAbsent({ askedAt }: Term, now: Millis): void {
     for (const [owner, at] of askedAt) {
-      if (now - at >= this.#options.ownerTimeoutMs) askedAt.delete(owner);
+      if (now - at >= this.options.ownerTimeoutMs) askedAt.delete(owner);
     }
   }
 
   #confirmSoleVoter(term: Term, now: Millis): void {
-    const voters = this.#options.voters?.() ?? [];
+    const voters = this.options.voters?.() ?? [];
     const current = voters.length === 1 ? voters[0] : undefined;
     // The second voter can have been added at any time since the last check.
     const confirmed = current ?? term.soleVoter;

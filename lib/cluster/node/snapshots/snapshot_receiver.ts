@@ -53,16 +53,13 @@ export type SnapshotReceiverOptions = {
  * be decoded and matches its checksum.
  */
 export class SnapshotReceiver {
-  readonly #options: SnapshotReceiverOptions;
   #transfer: Transfer | undefined;
   #work: Promise<void> = Promise.resolve();
   #queuedCount = 0;
   #isDiskFull = false;
   #cancelIdleCheck: Cancel = () => {};
 
-  constructor(options: SnapshotReceiverOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: SnapshotReceiverOptions) {}
 
   /** Drops chunks when the queue is full; the leader sends them again. */
   receive(from: NodeId, chunk: Chunk): void {
@@ -95,7 +92,7 @@ export class SnapshotReceiver {
     // The store keeps a newer snapshot if this node has taken one meanwhile.
     const { position } = chunk.snapshot;
     if (stored.position.index !== position.index) return;
-    this.#options.onReceived(chunk.snapshot, state, history);
+    this.options.onReceived(chunk.snapshot, state, history);
   }
 
   async #add({ writer, decoder }: Transfer, data: Uint8Array): Promise<void> {
@@ -119,7 +116,7 @@ export class SnapshotReceiver {
     if (isSame) return this.#transfer;
     if (chunk.sequence !== 0) return undefined;
     await this.#discardTransfer();
-    const writer = await this.#options.store.create(chunk.snapshot);
+    const writer = await this.options.store.create(chunk.snapshot);
     const transfer = { firstChunk: chunk, writer, decoder: new SnapshotDecoder() };
     this.#dropWhenIdle(transfer);
     return this.#transfer = transfer;
@@ -127,10 +124,10 @@ export class SnapshotReceiver {
 
   #dropWhenIdle(transfer: Transfer): void {
     const { chunkCount } = transfer.writer;
-    this.#cancelIdleCheck = this.#options.timers.after(IDLE_MS, () => {
+    this.#cancelIdleCheck = this.options.timers.after(IDLE_MS, () => {
       if (transfer.writer.chunkCount > chunkCount) return this.#dropWhenIdle(transfer);
       this.#work = this.#work.then(() => this.#discardTransfer())
-        .catch((error) => this.#options.onFailure(error));
+        .catch((error) => this.options.onFailure(error));
     });
   }
 
@@ -144,11 +141,11 @@ export class SnapshotReceiver {
   /** `next` is the chunk that this node needs next. */
   #ack(to: NodeId, { term, snapshot }: Chunk, next: number): void {
     const { position } = snapshot;
-    this.#options.transport.send(to, { type: "snapshot_ack", term, position, next });
+    this.options.transport.send(to, { type: "snapshot_ack", term, position, next });
   }
 
   async #onError(error: unknown): Promise<void> {
-    const { onRejected, onFailure, timers } = this.#options;
+    const { onRejected, onFailure, timers } = this.options;
     if (!(error instanceof ConveyorError)) return onFailure(error);
     if (error.code === "resource_exhausted") {
       this.#isDiskFull = true;

@@ -36,14 +36,11 @@ export type SnapshotSenderOptions = {
  * transfer continues at the chunk that the follower asks for.
  */
 export class SnapshotSender {
-  readonly #options: SnapshotSenderOptions;
   readonly #transfers = new Map<NodeId, Transfer>();
   /** Incremented by `stop`, to ignore transfers that were about to start. */
   #run = 0;
 
-  constructor(options: SnapshotSenderOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: SnapshotSenderOptions) {}
 
   get isSending(): boolean {
     return this.#transfers.size > 0;
@@ -52,7 +49,7 @@ export class SnapshotSender {
   /** Does nothing if a transfer of this term is already running. */
   start(to: NodeId, term: Term): void {
     if (this.#transfers.get(to)?.term === term) return;
-    const { store, onEnded, onFailure } = this.#options;
+    const { store, onEnded, onFailure } = this.options;
     const run = this.#run;
     store.latest().then((snapshot) => {
       if (run !== this.#run) return;
@@ -99,7 +96,7 @@ export class SnapshotSender {
 
   #end(transfer: Transfer): void {
     this.#cancel(transfer.to);
-    this.#options.onEnded(transfer.to);
+    this.options.onEnded(transfer.to);
   }
 
   #isCurrent(transfer: Transfer): boolean {
@@ -109,7 +106,7 @@ export class SnapshotSender {
   #sendWindow(transfer: Transfer): void {
     this.#scheduleResend(transfer);
     if (transfer.isReading) return;
-    const { store, limits, onFailure } = this.#options;
+    const { store, limits, onFailure } = this.options;
     const end = Math.min(transfer.snapshot.chunks, transfer.ackedTo + limits.snapshotWindow);
     if (transfer.sentTo >= end) return;
     transfer.isReading = true;
@@ -128,7 +125,7 @@ export class SnapshotSender {
   #send(transfer: Transfer, from: number, chunks: readonly Uint8Array[]): void {
     const { position, membership, chunks: count, checksum } = transfer.snapshot;
     chunks.forEach((data, i) =>
-      this.#options.transport.send(transfer.to, {
+      this.options.transport.send(transfer.to, {
         type: "snapshot_chunk",
         term: transfer.term,
         snapshot: { position, membership },
@@ -143,7 +140,7 @@ export class SnapshotSender {
 
   #scheduleResend(transfer: Transfer): void {
     transfer.cancelTimer();
-    transfer.cancelTimer = this.#options.timers.after(RESEND_AFTER_MS, () => {
+    transfer.cancelTimer = this.options.timers.after(RESEND_AFTER_MS, () => {
       if (!this.#isCurrent(transfer)) return;
       if (++transfer.resends > MAX_RESENDS) return this.#end(transfer);
       transfer.sentTo = transfer.ackedTo;

@@ -69,7 +69,6 @@ export type SnapshotTakerOptions = {
  * another snapshot. Both have a limit, so that a dead follower does not fill the disk.
  */
 export class SnapshotTaker {
-  readonly #options: SnapshotTakerOptions;
   #lastIndex: LogIndex;
   /** Log bytes since the last snapshot; after a start, those of the whole log. */
   #logBytes: number;
@@ -79,14 +78,13 @@ export class SnapshotTaker {
   #running: Promise<void> | undefined;
   #isStopped = false;
 
-  constructor(options: SnapshotTakerOptions) {
-    this.#options = options;
+  constructor(private readonly options: SnapshotTakerOptions) {
     this.#lastIndex = options.lastIndex;
     this.#logBytes = options.tail.totalBytes;
   }
 
   onApplied(entry: Entry): void {
-    this.#options.tail.add(entry);
+    this.options.tail.add(entry);
     this.#logBytes += entry.data.length;
     if (this.#running !== undefined || this.#isStopped || !this.#isDue(entry.index)) return;
     if (this.#mustKeepStored(this.#logBytes)) return;
@@ -100,7 +98,7 @@ export class SnapshotTaker {
   }
 
   #mustKeepStored(logBytes: number): boolean {
-    const { isSending, limits } = this.#options;
+    const { isSending, limits } = this.options;
     return logBytes < MAX_DELAYED_BYTES * limits.snapshotLogBytes && isSending();
   }
 
@@ -111,13 +109,13 @@ export class SnapshotTaker {
   }
 
   #isDue(index: LogIndex): boolean {
-    const { limits, clock } = this.#options;
+    const { limits, clock } = this.options;
     return (this.#intervalsAt(index) > this.#intervalsAt(this.#lastIndex) ||
       this.#logBytes >= limits.snapshotLogBytes) && clock.monotonic() >= this.#retryAt;
   }
 
   #onError(error: unknown, before: LogGrowth): void {
-    const { onDelayed, onFailure, clock } = this.#options;
+    const { onDelayed, onFailure, clock } = this.options;
     if (!(error instanceof ConveyorError) || error.code !== "resource_exhausted") {
       return onFailure(error);
     }
@@ -127,7 +125,7 @@ export class SnapshotTaker {
   }
 
   #intervalsAt(index: LogIndex): number {
-    const { interval, phase } = this.#options;
+    const { interval, phase } = this.options;
     return Math.floor(index / interval + phase);
   }
 
@@ -144,7 +142,7 @@ export class SnapshotTaker {
   }
 
   async #take(before: LogGrowth): Promise<void> {
-    const { driver, applier, store, clock, recentEvents, onTaken, tail } = this.#options;
+    const { driver, applier, store, clock, recentEvents, onTaken, tail } = this.options;
     const { position, state } = applier;
     const startedAt = clock.monotonic();
     const membership = driver.core.membershipAt(position.index);
@@ -168,7 +166,7 @@ export class SnapshotTaker {
 
   /** Returns false if it was stopped. */
   async #write({ state, history }: SnapshotContent, writer: SnapshotWriter): Promise<boolean> {
-    const { timers, limits } = this.#options;
+    const { timers, limits } = this.options;
     let sliceBytes = 0;
     for (const chunk of encodeSnapshot(state, limits.snapshotChunkBytes, history)) {
       await writer.write(chunk);
@@ -184,7 +182,7 @@ export class SnapshotTaker {
 
   /** Keeps a tail of the log, for followers that are slightly behind. */
   #compactLog(tailBase: LogIndex): void {
-    const { driver, replicatedIndex } = this.#options;
+    const { driver, replicatedIndex } = this.options;
     const taken = this.#takenIndexes;
     const oldest = taken.length > MAX_DELAYED_SNAPSHOTS ? taken.shift()! : 0;
     const index = Math.min(tailBase, Math.max(oldest, replicatedIndex()));

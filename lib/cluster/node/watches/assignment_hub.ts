@@ -19,12 +19,9 @@ type Watcher = {
 
 /** Sends sidecars the changes of their assignments as entries are applied. */
 export class AssignmentHub {
-  readonly #applier: Pick<Applier, "state">;
   readonly #watchers = new Map<string, Set<Watcher>>();
 
-  constructor(applier: Pick<Applier, "state">) {
-    this.#applier = applier;
-  }
+  constructor(private readonly applier: Pick<Applier, "state">) {}
 
   /** The number of watches. */
   get size(): number {
@@ -38,7 +35,7 @@ export class AssignmentHub {
    * if the sidecar is not registered.
    */
   watch(sidecarId: string, listener: AssignmentListener): Cancel {
-    const sidecar = this.#applier.state.sidecars.get(sidecarId);
+    const sidecar = this.applier.state.sidecars.get(sidecarId);
     if (sidecar === undefined) throw notRegistered(sidecarId);
     const watcher = { listener, endpoint: sidecar.endpoint, sent: new Map() };
     const watchers = this.#watchers.get(sidecarId) ?? new Set();
@@ -65,7 +62,7 @@ export class AssignmentHub {
   }
 
   #toSent(change: AssignmentChange): AssignmentChange {
-    const { state } = this.#applier;
+    const { state } = this.applier;
     const sidecar = state.sidecars.get(change.sidecarId);
     if (sidecar === undefined || change.kind === "revoked") return change;
     return { ...change, assignment: toSentAssignment(state, sidecar, change.assignment) };
@@ -74,7 +71,7 @@ export class AssignmentHub {
   /** Call when a snapshot has replaced the state. Sends the differences. */
   onStateReplaced(): void {
     for (const [sidecarId, watchers] of [...this.#watchers]) {
-      this.#endOutdated(sidecarId, this.#applier.state.sidecars.get(sidecarId));
+      this.#endOutdated(sidecarId, this.applier.state.sidecars.get(sidecarId));
       for (const watcher of [...watchers]) this.#sendMissing(sidecarId, watcher);
     }
   }
@@ -91,7 +88,7 @@ export class AssignmentHub {
   /** Sends all differences between the state and what was sent. */
   #sendMissing(sidecarId: string, watcher: Watcher): void {
     if (this.#watchers.get(sidecarId)?.has(watcher) !== true) return;
-    const assignments = getSentAssignments(this.#applier.state, sidecarId);
+    const assignments = getSentAssignments(this.applier.state, sidecarId);
     const current = new Set(assignments.map(({ pipelineId }) => pipelineId));
     for (const [pipelineId, assignment] of [...watcher.sent]) {
       if (!current.has(pipelineId)) send(watcher, { kind: "revoked", sidecarId, assignment });

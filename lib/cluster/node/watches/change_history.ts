@@ -12,7 +12,6 @@ const MAX_EXTENSION = 4;
 /** The newest changes by revision, in a ring buffer limited by number and size. */
 export class ChangeHistory<T extends { readonly revision: Revision }> {
   readonly #ring: (T | undefined)[] = [];
-  readonly #limits: HistoryLimits<T>;
   /** One more than the maximum, because a change is added before old ones are dropped. */
   readonly #ringSize: number;
   /** Positions of the oldest change and after the newest. They only grow; see `#at`. */
@@ -22,8 +21,7 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
   #pushedBytes = 0;
   #startRevision: Revision;
 
-  constructor(limits: HistoryLimits<T>, startRevision: Revision) {
-    this.#limits = limits;
+  constructor(private readonly limits: HistoryLimits<T>, startRevision: Revision) {
     this.#ringSize = MAX_EXTENSION * limits.events + 1;
     this.#startRevision = startRevision;
   }
@@ -42,7 +40,7 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
   push(change: T, neededAfter: Revision = Infinity): void {
     this.#ring[this.#end % this.#ringSize] = change;
     this.#end++;
-    const bytes = this.#limits.estimateBytes(change);
+    const bytes = this.limits.estimateBytes(change);
     this.#bytes += bytes;
     this.#pushedBytes += bytes;
     while (
@@ -54,7 +52,7 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
   }
 
   #exceedsLimits(factor: number): boolean {
-    const { events, bytes } = this.#limits;
+    const { events, bytes } = this.limits;
     const count = this.#end - this.#first;
     return count > 0 && (count > factor * events || this.#bytes > factor * bytes);
   }
@@ -63,7 +61,7 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
     const index = this.#first++ % this.#ringSize;
     const dropped = this.#ring[index]!;
     this.#ring[index] = undefined;
-    this.#bytes -= this.#limits.estimateBytes(dropped);
+    this.#bytes -= this.limits.estimateBytes(dropped);
     this.#startRevision = dropped.revision;
   }
 
@@ -79,7 +77,7 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
 
   /** The newest changes within the limits, without what is kept for watchers. */
   newest(): { afterRevision: Revision; events: T[] } {
-    const { events: maxEvents, bytes, estimateBytes } = this.#limits;
+    const { events: maxEvents, bytes, estimateBytes } = this.limits;
     let remainingBytes = bytes;
     let from = this.#end;
     while (from > this.#first && this.#end - from < maxEvents) {

@@ -57,8 +57,6 @@ type Watcher = WatchOptions & {
  * costs nothing but its place in the history.
  */
 export class WatchHub {
-  readonly #timers: Timers;
-  readonly #history: ChangeHistory<ServiceEvent>;
   readonly #watchers = new Set<Watcher>();
   /** Watchers in phase `catching_up`, in the order of their turns. */
   #queue: Watcher[] = [];
@@ -72,21 +70,17 @@ export class WatchHub {
   #neededAfter: Revision = Infinity;
   #isTurnScheduled = false;
   readonly #services = new SortedRecords<Service, ChangeOrder>((service) => service, isEarlier);
-  #revision: Revision;
 
   /**
    * `services` is the state at `revision`, in code-unit order of the ids. `history` leads up to that
    * revision.
    */
   constructor(
-    timers: Timers,
-    history: ChangeHistory<ServiceEvent>,
-    revision: Revision,
+    private readonly timers: Timers,
+    private readonly history: ChangeHistory<ServiceEvent>,
+    private revision: Revision,
     services: readonly Service[],
   ) {
-    this.#timers = timers;
-    this.#history = history;
-    this.#revision = revision;
     this.#services.load(sortByChange(services));
   }
 
@@ -97,10 +91,10 @@ export class WatchHub {
 
   /** Call after each applied entry, with its event if it has one. */
   advance(revision: Revision, event: ServiceEvent | undefined): void {
-    this.#revision = revision;
+    this.revision = revision;
     if (event === undefined) return;
     if (this.#lagging.size === 0) this.#neededAfter = Infinity;
-    this.#history.push(event, this.#neededAfter);
+    this.history.push(event, this.#neededAfter);
     this.#endTooFarBehind();
     const { kind, service, previous } = event;
     if (previous !== undefined) this.#services.remove(previous);
@@ -109,7 +103,7 @@ export class WatchHub {
   }
 
   recentEvents(): EventHistory {
-    return this.#history.newest();
+    return this.history.newest();
   }
 
   /**
@@ -121,11 +115,11 @@ export class WatchHub {
     services: readonly Service[],
     { afterRevision, events }: EventHistory,
   ): void {
-    const previousRevision = this.#revision;
-    this.#revision = revision;
-    this.#history.reset(afterRevision, events);
+    const previousRevision = this.revision;
+    this.revision = revision;
+    this.history.reset(afterRevision, events);
     this.#services.load(sortByChange(services));
-    const { startRevision } = this.#history;
+    const { startRevision } = this.history;
     for (const watcher of [...this.#watchers]) {
       if (watcher.phase === "live") watcher.cursor = Math.max(watcher.cursor, previousRevision);
       if (watcher.cursor < startRevision) this.#end(watcher, tooOld(startRevision));
@@ -143,7 +137,7 @@ export class WatchHub {
 
   /** Sends the matching services in order of their last change, then events. */
   watchFromState(options: WatchOptions): Cancel {
-    const watcher = this.#add(options, this.#services.iterateSnapshot(), this.#revision);
+    const watcher = this.#add(options, this.#services.iterateSnapshot(), this.revision);
     this.#setLagging(watcher);
     return () => this.#remove(watcher);
   }
@@ -153,11 +147,11 @@ export class WatchHub {
    * `invalid_argument` if it is in the future.
    */
   watchFromRevision(revision: Revision, options: WatchOptions): Cancel {
-    if (revision > this.#revision) {
-      const message = `start_revision: ${revision} is after the current revision ${this.#revision}`;
+    if (revision > this.revision) {
+      const message = `start_revision: ${revision} is after the current revision ${this.revision}`;
       throw new ConveyorError("invalid_argument", message);
     }
-    const { startRevision } = this.#history;
+    const { startRevision } = this.history;
     if (revision < startRevision) throw tooOld(startRevision);
     const watcher = this.#add(options, undefined, revision);
     return () => this.#remove(watcher);
@@ -222,7 +216,7 @@ export class WatchHub {
     }
     this.#queue = this.#queue.slice(served);
     this.#isTurnScheduled = this.#queue.length > 0;
-    if (this.#isTurnScheduled) this.#timers.after(0, () => this.#runTurn());
+    if (this.#isTurnScheduled) this.timers.after(0, () => this.#runTurn());
   }
 
   #setLagging(watcher: Watcher): void {
@@ -232,7 +226,7 @@ export class WatchHub {
 
   #pause(watcher: Watcher, { buffer, maxUnreadBytes }: WatchFlow): void {
     this.#setLagging(watcher);
-    this.#paused.set(watcher, this.#history.pushedBytes + maxUnreadBytes);
+    this.#paused.set(watcher, this.history.pushedBytes + maxUnreadBytes);
     buffer.onRoom(() => {
       if (this.#paused.delete(watcher)) this.#enqueue(watcher);
     });
@@ -240,7 +234,7 @@ export class WatchHub {
 
   /** Looks only at the oldest pauses, so that a change costs the same with any number of them. */
   #endTooFarBehind(): void {
-    const { startRevision, pushedBytes } = this.#history;
+    const { startRevision, pushedBytes } = this.history;
     for (const [watcher, endBytes] of this.#paused) {
       if (watcher.cursor >= startRevision && pushedBytes <= endBytes) return;
       this.#endBehind(watcher);
@@ -249,21 +243,21 @@ export class WatchHub {
 
   #endBehind(watcher: Watcher): void {
     const { flow } = watcher.listener;
-    if (flow === undefined) return this.#end(watcher, tooOld(this.#history.startRevision));
+    if (flow === undefined) return this.#end(watcher, tooOld(this.history.startRevision));
     this.#remove(watcher);
     flow.onTooFarBehind();
   }
 
   /** Sends what the watcher lacks, within `budget` and its buffer. Returns the cost. */
   #catchUp(watcher: Watcher, budget: number): number {
-    if (watcher.cursor < this.#history.startRevision) {
+    if (watcher.cursor < this.history.startRevision) {
       this.#endBehind(watcher);
       return 0;
     }
     let cost = this.#sendInitialState(watcher, budget);
     const maxEvents = Math.ceil((budget - cost) / COST.event);
     if (maxEvents <= 0 || watcher.initialState !== undefined) return cost;
-    const events = this.#history.after(watcher.cursor, maxEvents) ?? [];
+    const events = this.history.after(watcher.cursor, maxEvents) ?? [];
     for (const event of events) {
       if (!canReceive(watcher)) return cost;
       this.#sendEvent(watcher, event);
@@ -308,11 +302,11 @@ export class WatchHub {
       if (watcher.phase === "live") this.#sendBookmark(watcher);
       else watcher.isBookmarkDue = true;
     };
-    watcher.cancelTimer = this.#timers.after(WATCH_LIMITS.bookmarkIntervalMs, () => {
+    watcher.cancelTimer = this.timers.after(WATCH_LIMITS.bookmarkIntervalMs, () => {
       if (watcher.quorum === undefined) sendNext();
       else watcher.cancelTimer = watcher.quorum.whenConfirmed(sendNext);
     });
-    watcher.listener.next({ type: "bookmark", revision: this.#revision });
+    watcher.listener.next({ type: "bookmark", revision: this.revision });
   }
 
   #sendEvent(watcher: Watcher, event: ServiceEvent): void {

@@ -87,14 +87,11 @@ export const UPLOAD_HEAD: c.Codec<
 
 /** Reads checkpoints and uploads from their own records and those of their data. */
 export class CheckpointReader {
-  readonly #table: CheckpointTable;
   #missingChunks = 0;
   #chunks: Uint8Array[] = [];
   #finish: (chunks: readonly Uint8Array[]) => void = () => {};
 
-  constructor(table: CheckpointTable) {
-    this.#table = table;
-  }
+  constructor(private readonly table: CheckpointTable) {}
 
   /** True if the next record must be data. */
   get expectsData(): boolean {
@@ -103,14 +100,14 @@ export class CheckpointReader {
 
   readCheckpoint(fields: FieldReader): void {
     const { chunkCount, ...head } = CHECKPOINT_HEAD.read(fields);
-    this.#expectData(chunkCount, (data) => this.#table.put({ ...head, data }));
+    this.#expectData(chunkCount, (data) => this.table.put({ ...head, data }));
   }
 
   readUpload(fields: FieldReader): void {
     const { numbers, ...head } = UPLOAD_HEAD.read(fields);
     this.#expectData(numbers.length, (chunks) => {
       const parts = new Map(chunks.map((chunk, i) => [numbers[i] ?? 0, chunk]));
-      this.#table.putUpload({ ...head, parts });
+      this.table.putUpload({ ...head, parts });
     });
   }
 

@@ -14,12 +14,9 @@ export function packStrings(strings: Iterable<string>): string {
 
 /** Reads the strings joined by `packStrings`, in order. */
 export class PackedStringReader {
-  readonly #packed: string;
   #offset = 0;
 
-  constructor(packed: string) {
-    this.#packed = packed;
-  }
+  constructor(private readonly packed: string) {}
 
   skip(count = 1): void {
     for (let i = 0; i < count; i++) {
@@ -30,18 +27,18 @@ export class PackedStringReader {
 
   next(): string {
     const length = this.#readLength();
-    return this.#packed.slice(this.#offset, this.#offset += length);
+    return this.packed.slice(this.#offset, this.#offset += length);
   }
 
   /** The unread strings, still packed. */
   rest(): string {
-    return this.#packed.slice(this.#offset);
+    return this.packed.slice(this.#offset);
   }
 
   #readLength(): number {
     let length = 0;
     for (let unit = 1;; unit *= BASE) {
-      const digit = this.#packed.charCodeAt(this.#offset++);
+      const digit = this.packed.charCodeAt(this.#offset++);
       if (digit < BASE) return length + unit * digit;
       length += unit * (digit - BASE);
     }

@@ -11,18 +11,16 @@ const BLOCK_RECORDS = 512;
  * to 512 records, found by binary search.
  */
 export class SortedRecords<T, K = string> {
-  readonly #keyOf: (record: T) => K;
-  readonly #isLess: (a: K, b: K) => boolean;
   /** Sorted; no block is empty. */
   #blocks: T[][] = [];
   /** Blocks that an iterator of `iterateSnapshot` may still read: copied before they change. */
   readonly #shared = new WeakSet<T[]>();
 
   /** The default order is that of numbers, or of the code units of strings. */
-  constructor(keyOf: (record: T) => K, isLess: (a: K, b: K) => boolean = (a, b) => a < b) {
-    this.#keyOf = keyOf;
-    this.#isLess = isLess;
-  }
+  constructor(
+    private readonly keyOf: (record: T) => K,
+    private readonly isLess: (a: K, b: K) => boolean = (a, b) => a < b,
+  ) {}
 
   /** Replaces all records. `sorted` must be in order, with unique keys. */
   load(sorted: readonly T[]): void {
@@ -34,7 +32,7 @@ export class SortedRecords<T, K = string> {
 
   /** Adds `record`, or replaces the one with the same key. */
   put(record: T): void {
-    const key = this.#keyOf(record);
+    const key = this.keyOf(record);
     const blockIndex = Math.min(this.#findBlock(key), this.#blocks.length - 1);
     const block = this.#writableBlock(blockIndex);
     if (block === undefined) {
@@ -122,19 +120,19 @@ export class SortedRecords<T, K = string> {
   #findBlock(key: K): number {
     return lowerBound(0, this.#blocks.length, (i) => {
       const last = this.#blocks[i]!.at(-1);
-      return last !== undefined && this.#isLess(this.#keyOf(last), key);
+      return last !== undefined && this.isLess(this.keyOf(last), key);
     });
   }
 
   /** The index of the first record whose key is not less than `key`. */
   #findIndex(block: readonly T[], key: K): number {
-    return lowerBound(0, block.length, (i) => this.#isLess(this.#keyOf(block[i]!), key));
+    return lowerBound(0, block.length, (i) => this.isLess(this.keyOf(block[i]!), key));
   }
 
   /** `index` must come from `#findIndex`: the record there has `key` or a greater one. */
   #hasKeyAt(block: readonly T[], index: number, key: K): boolean {
     const found = block[index];
-    return found !== undefined && !this.#isLess(key, this.#keyOf(found));
+    return found !== undefined && !this.isLess(key, this.keyOf(found));
   }
 }
 

@@ -70,18 +70,14 @@ export function* packEvents(
 
 /** Reads the events in order, after all services are restored. */
 export class EventHistoryReader {
-  readonly afterRevision: Revision;
   readonly events: ServiceEvent[] = [];
-  readonly #getCurrent: (serviceId: string) => Service | undefined;
   readonly #lastServices = new Map<string, Service>();
   #lastRevision: Revision;
 
   constructor(
-    afterRevision: Revision,
-    getCurrent: (serviceId: string) => Service | undefined,
+    readonly afterRevision: Revision,
+    private readonly getCurrent: (serviceId: string) => Service | undefined,
   ) {
-    this.afterRevision = afterRevision;
-    this.#getCurrent = getCurrent;
     this.#lastRevision = afterRevision;
   }
 
@@ -104,7 +100,7 @@ export class EventHistoryReader {
         fields.optionalRecord();
         return undefined;
       case CURRENT:
-        return checkFound(this.#getCurrent(fields.string()));
+        return checkFound(this.getCurrent(fields.string()));
       case LAST_EVENT:
         return checkFound(this.#lastServices.get(fields.string()));
       case INLINE:

@@ -12,15 +12,13 @@ export type BackupFile = {
 
 /** Backups that clients create, download and upload. Each is one file, named after its id. */
 export class BackupFiles {
-  readonly #dir: string;
-  readonly #hasDiskSpace: (bytes: number) => boolean;
   readonly #writing = new Set<string>();
 
   /** `hasDiskSpace` keeps a reserve, because a node whose log cannot be written stops. */
-  constructor(dir: string, hasDiskSpace: (bytes: number) => boolean) {
-    this.#dir = dir;
-    this.#hasDiskSpace = hasDiskSpace;
-  }
+  constructor(
+    private readonly dir: string,
+    private readonly hasDiskSpace: (bytes: number) => boolean,
+  ) {}
 
   /** Sorted by id. */
   async list(): Promise<BackupFile[]> {
@@ -57,7 +55,7 @@ export class BackupFiles {
         const message = `limit of ${limit} snapshots on this node reached; delete one`;
         throw new ConveyorError("resource_exhausted", message);
       }
-      await Deno.mkdir(this.#dir, { recursive: true, mode: 0o700 });
+      await Deno.mkdir(this.dir, { recursive: true, mode: 0o700 });
       return await saveFile(
         this.#path(id),
         this.#whileSpaceIsLeft(chunks),
@@ -94,7 +92,7 @@ export class BackupFiles {
 
   async *#whileSpaceIsLeft(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunks) {
-      if (!this.#hasDiskSpace(chunk.length)) {
+      if (!this.hasDiskSpace(chunk.length)) {
         const message =
           "the disk of this node is nearly full; free some space, or use another node";
         throw new ConveyorError("resource_exhausted", message);
@@ -105,7 +103,7 @@ export class BackupFiles {
 
   async #ids(): Promise<string[]> {
     try {
-      const names = await Array.fromAsync(Deno.readDir(this.#dir), ({ name }) => name);
+      const names = await Array.fromAsync(Deno.readDir(this.dir), ({ name }) => name);
       return names.filter((name) => name.endsWith(SUFFIX))
         .map((name) => decodeURIComponent(name.slice(0, -SUFFIX.length)));
     } catch (error) {
@@ -115,6 +113,6 @@ export class BackupFiles {
   }
 
   #path(id: string): string {
-    return join(this.#dir, encodeURIComponent(id) + SUFFIX);
+    return join(this.dir, encodeURIComponent(id) + SUFFIX);
   }
 }

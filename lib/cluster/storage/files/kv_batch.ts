@@ -20,12 +20,10 @@ const [KEY_BYTES, NUMBER_BYTES] = [64, 9];
  * Supports only `set` and `delete`, because other mutations are not atomic.
  */
 export class KvBatch {
-  readonly #kv: Deno.Kv;
   #atomic: Deno.AtomicOperation;
   #size = EMPTY;
 
-  constructor(kv: Deno.Kv) {
-    this.#kv = kv;
+  constructor(private readonly kv: Deno.Kv) {
     this.#atomic = kv.atomic();
   }
 
@@ -65,7 +63,7 @@ export class KvBatch {
   async commit(): Promise<void> {
     if (this.#size.count === 0) return;
     const atomic = this.#atomic;
-    this.#atomic = this.#kv.atomic();
+    this.#atomic = this.kv.atomic();
     this.#size = EMPTY;
     const result = await atomic.commit();
     if (!result.ok) throw new Error("Deno KV rejected a commit without conditions");

@@ -9,16 +9,16 @@ import type { Identity, IdentityStore } from "./identity_store.ts";
  * database was lost.
  */
 export class IdentityFile implements IdentityStore {
-  readonly #path: string;
-  #identity: Identity;
   #format: number;
   /** The term being saved, with those that have come meanwhile. */
   #saving: Promise<void> | undefined;
 
-  private constructor(path: string, identity: Identity, format = DIRECTORY_FORMAT) {
-    this.#path = path;
+  private constructor(
+    private readonly path: string,
+    private identity: Identity,
+    format = DIRECTORY_FORMAT,
+  ) {
     this.#format = format;
-    this.#identity = identity;
   }
 
   /** Returns undefined if the file does not exist. Throws FatalError if it cannot be read. */
@@ -59,7 +59,7 @@ export class IdentityFile implements IdentityStore {
   }
 
   get(): Identity {
-    return this.#identity;
+    return this.identity;
   }
 
   /** The format of the data directory. */
@@ -69,26 +69,26 @@ export class IdentityFile implements IdentityStore {
 
   /** Call before the node starts. From then on, releases up to 0.2.0 refuse the directory. */
   raiseFormat(): void {
-    replaceFile(this.#path, encode(this.#identity, DIRECTORY_FORMAT));
+    replaceFile(this.path, encode(this.identity, DIRECTORY_FORMAT));
     this.#format = DIRECTORY_FORMAT;
   }
 
   update(change: Partial<Identity>): void {
-    const next = { ...this.#identity, ...change };
-    replaceFile(this.#path, encode(next, this.#format));
-    this.#identity = next;
+    const next = { ...this.identity, ...change };
+    replaceFile(this.path, encode(next, this.#format));
+    this.identity = next;
   }
 
   saveTerm(term: Term): Promise<void> {
-    this.#identity = { ...this.#identity, term };
+    this.identity = { ...this.identity, term };
     return this.#saving ??= this.#save().finally(() => this.#saving = undefined);
   }
 
   async #save(): Promise<void> {
     let saved: Identity | undefined;
-    while (saved !== this.#identity) {
-      saved = this.#identity;
-      await replaceFileInBackground(this.#path, encode(saved, this.#format));
+    while (saved !== this.identity) {
+      saved = this.identity;
+      await replaceFileInBackground(this.path, encode(saved, this.#format));
     }
   }
 }

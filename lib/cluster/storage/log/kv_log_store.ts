@@ -25,14 +25,12 @@ const MAX_PARTS = 255;
  * limit is a group of its own and continues under `["log", index, part]`, in the same atomic operation.
  */
 export class KvLogStore implements LogStore {
-  readonly #kv: Deno.Kv;
   readonly #markFile: LogMarkFile | undefined;
   #table = new EntryTable(EMPTY_LOG);
   #hardState: HardState = { term: 0, votedFor: undefined };
 
   /** `markFile` records every write outside the database, to detect data loss on a disk. */
-  constructor(kv: Deno.Kv, markFile?: LogMarkFile) {
-    this.#kv = kv;
+  constructor(private readonly kv: Deno.Kv, markFile?: LogMarkFile) {
     this.#markFile = markFile;
   }
 
@@ -54,12 +52,12 @@ export class KvLogStore implements LogStore {
   }
 
   async #checkFormat(): Promise<void> {
-    const { value } = await this.#kv.get(FORMAT_KEY).catch(throwUnreadable);
+    const { value } = await this.kv.get(FORMAT_KEY).catch(throwUnreadable);
     checkFormat("the log", value ?? FORMAT);
   }
 
   async #read<T>(key: Deno.KvKey, kind: string): Promise<T | undefined> {
-    const { value } = await this.#kv.get(key).catch(throwUnreadable);
+    const { value } = await this.kv.get(key).catch(throwUnreadable);
     return value === null ? undefined : decodeKvValue<T>(kind, value, `the ${kind} of the log`);
   }
 
@@ -110,7 +108,7 @@ export class KvLogStore implements LogStore {
   ): AsyncGenerator<{ first: LogIndex; parts: Uint8Array[] }> {
     const options = { batchSize: STORAGE_LIMITS.listBatch };
     const selector = { start: ["log", from], end: ["log", to === Infinity ? to : to + 1] };
-    const values = this.#kv.list<Uint8Array>(selector, options);
+    const values = this.kv.list<Uint8Array>(selector, options);
     let first = -1;
     let parts: Uint8Array[] = [];
     for (;;) {
@@ -131,7 +129,7 @@ export class KvLogStore implements LogStore {
   }
 
   async append({ hardState, entries, commitIndex }: LogBatch): Promise<void> {
-    const batch = new KvBatch(this.#kv);
+    const batch = new KvBatch(this.kv);
     if (hardState !== undefined) {
       batch.set(HARD_STATE_KEY, encodeKvValue("hard state", hardState), 128);
     }
@@ -178,7 +176,7 @@ export class KvLogStore implements LogStore {
     await this.#splitBefore(index);
     const { checksum } = this.#table.at(index - 1);
     this.#markFile?.writeDurably({ index: index - 1, checksum, hardState: this.#hardState });
-    const batch = new KvBatch(this.#kv);
+    const batch = new KvBatch(this.kv);
     for (let at = this.#table.lastIndex; at >= index; at--) {
       const { parts } = this.#table.at(at);
       await batch.reserve(parts, 0);
@@ -196,14 +194,14 @@ export class KvLogStore implements LogStore {
     if (index > this.#table.lastIndex) return;
     const first = this.#table.groupStart(index);
     if (first === index) return;
-    const { value } = await this.#kv.get<Uint8Array>(entryKey(first, 0)).catch(throwUnreadable);
+    const { value } = await this.kv.get<Uint8Array>(entryKey(first, 0)).catch(throwUnreadable);
     if (value === null) throw new FatalError(`log entry ${first} is missing`);
     let offset = 0;
     for (const { entry } of decodeEntries(first, value, this.#table.at(first - 1).checksum)) {
       if (entry.index === index) break;
       offset += encodedBytes(entry);
     }
-    await this.#kv.atomic()
+    await this.kv.atomic()
       .set(entryKey(first, 0), value.subarray(0, offset))
       .set(entryKey(index, 0), value.subarray(offset))
       .commit();
@@ -234,7 +232,7 @@ export class KvLogStore implements LogStore {
     // Deletes from the front and moves the base in the same atomic operation, so that a crash
     // leaves a valid log.
     while (this.#table.base.index < to.index) {
-      const atomic = this.#kv.atomic();
+      const atomic = this.kv.atomic();
       let { index } = this.#table.base;
       let mutations = 1;
       while (index < to.index) {
@@ -256,7 +254,7 @@ export class KvLogStore implements LogStore {
     const next: LogBase = { ...base, checksum: 0 };
     const { term } = this.#hardState;
     const hardState = term < base.term ? { term: base.term, votedFor: undefined } : this.#hardState;
-    await this.#kv.atomic()
+    await this.kv.atomic()
       .set(BASE_KEY, encodeKvValue("base", next))
       .set(HARD_STATE_KEY, encodeKvValue("hard state", hardState))
       .commit();

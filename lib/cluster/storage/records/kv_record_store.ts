@@ -73,13 +73,11 @@ export type KvRecordOptions = {
  * one. For each item only offset, checksum and state are in memory: 12 bytes.
  */
 export class KvRecordStore implements RecordStore {
-  readonly #options: KvRecordOptions;
   readonly #blocks = new Map<number, Block>();
   readonly #notes = new Map<string, Uint8Array>();
   readonly #deadLetters = new DeadLetterTable();
   readonly #cache = new PayloadCache(RECORD_LIMITS.cacheBytes);
   readonly #blockBuffer = new BlockBuffer();
-  #kv: Deno.Kv;
   #nextBlockId = 1;
   #writeCount = 0;
   #pendingWrites: PendingWrite[] = [];
@@ -94,10 +92,7 @@ export class KvRecordStore implements RecordStore {
   /** Reverts a failed write, as a part of the next commit. */
   #undo: readonly KvMutation[] = [];
 
-  constructor(kv: Deno.Kv, options: KvRecordOptions) {
-    this.#kv = kv;
-    this.#options = options;
-  }
+  constructor(private kv: Deno.Kv, private readonly options: KvRecordOptions) {}
 
   static async open(options: KvRecordOptions): Promise<KvRecordStore> {
     return new KvRecordStore(await options.open(), options);
@@ -105,7 +100,7 @@ export class KvRecordStore implements RecordStore {
 
   /** Call it only after all operations have finished. */
   close(): void {
-    this.#kv.close();
+    this.kv.close();
   }
 
   get failed(): boolean {
@@ -113,27 +108,27 @@ export class KvRecordStore implements RecordStore {
   }
 
   hasDiskSpace(use: DiskUse, bytes: number): boolean {
-    return this.#options.hasDiskSpace(use, bytes);
+    return this.options.hasDiskSpace(use, bytes);
   }
 
   async recover(visitor: RecordVisitor): Promise<void> {
-    const { value: format } = await this.#kv.get(KEYS.format).catch(throwUnreadable);
+    const { value: format } = await this.kv.get(KEYS.format).catch(throwUnreadable);
     checkFormat("the records database", format ?? FORMAT);
-    await recoverJournal(this.#kv);
-    this.#nextBlockId = await getNumber(this.#kv, "next", this.#nextBlockId);
-    this.#writeCount = await getNumber(this.#kv, "writes", 0);
-    this.#options.mark?.verify(this.#writeCount);
+    await recoverJournal(this.kv);
+    this.#nextBlockId = await getNumber(this.kv, "next", this.#nextBlockId);
+    this.#writeCount = await getNumber(this.kv, "writes", 0);
+    this.options.mark?.verify(this.#writeCount);
     await this.#recoverNotes(visitor);
     await this.#recoverBlocks(visitor);
-    const batch = new KvBatch(this.#kv);
-    await deleteOrphanedPayloads(this.#kv, batch, this.#nextBlockId);
+    const batch = new KvBatch(this.kv);
+    await deleteOrphanedPayloads(this.kv, batch, this.#nextBlockId);
     await batch.commit();
-    await this.#deadLetters.recover(this.#kv, (key, info) => visitor.deadLetter?.(key, info))
+    await this.#deadLetters.recover(this.kv, (key, info) => visitor.deadLetter?.(key, info))
       .catch(throwUnreadable);
   }
 
   async #recoverNotes(visitor: RecordVisitor): Promise<void> {
-    for await (const { key, value } of valuesUnder(this.#kv, "note")) {
+    for await (const { key, value } of valuesUnder(this.kv, "note")) {
       const name = String(key[1]);
       const note = verifyChecksum(name, value);
       this.#notes.set(name, note);
@@ -143,10 +138,10 @@ export class KvRecordStore implements RecordStore {
 
   async #recoverBlocks(visitor: RecordVisitor): Promise<void> {
     const changedStates = new Map<number, Uint8Array>();
-    for await (const { key, value } of valuesUnder(this.#kv, "states")) {
+    for await (const { key, value } of valuesUnder(this.kv, "states")) {
       changedStates.set(Number(key[1]), value);
     }
-    for await (const { key, value } of valuesUnder(this.#kv, "heads")) {
+    for await (const { key, value } of valuesUnder(this.kv, "heads")) {
       const id = Number(key[1]);
       if (!(id < this.#nextBlockId)) {
         throw damagedError(`block ${id} has an id that was not assigned yet`);
@@ -226,7 +221,7 @@ export class KvRecordStore implements RecordStore {
     const blocks = builder.finish();
     const states = changedStates(this.#blocks, writes);
     const removed = await findRemovals(
-      this.#kv,
+      this.kv,
       writes.flatMap((it) => it.removedDeadLetters ?? []),
       this.#uncertainRemovals,
     );
@@ -247,12 +242,12 @@ export class KvRecordStore implements RecordStore {
   /** Payloads, which are most of the bytes, have no effect by themselves: they need not be atomic. */
   async #commit(payloads: readonly KvMutation[], others: readonly KvMutation[]): Promise<void> {
     if (others.length === 0 && this.#undo.length === 0) return;
-    const batch = new KvBatch(this.#kv);
+    const batch = new KvBatch(this.kv);
     await batch.addEach(payloads);
     const count = putNumber("writes", this.#writeCount + 1);
     await commitAtomically(batch, [...this.#undo, ...others, count]);
     this.#writeCount++;
-    this.#options.mark?.write(this.#writeCount);
+    this.options.mark?.write(this.#writeCount);
     this.#undo = [];
     this.#uncertainDeadLetters = [];
     this.#uncertainBlocks.clear();
@@ -311,7 +306,7 @@ export class KvRecordStore implements RecordStore {
     if (cached !== undefined) return { bytes: joinBytes(cached), isVerified: true };
     const parts: Uint8Array[] = [];
     for (let part = 0; part < block.parts; part++) {
-      const { value } = await this.#kv.get(KEYS.payload(block.id, part)).catch(throwUnavailable);
+      const { value } = await this.kv.get(KEYS.payload(block.id, part)).catch(throwUnavailable);
       if (!(value instanceof Uint8Array)) return undefined;
       parts.push(value);
     }
@@ -322,12 +317,12 @@ export class KvRecordStore implements RecordStore {
     if (this.#failure === undefined || this.#isBusy) return;
     this.#isBusy = true;
     try {
-      this.#kv.close();
+      this.kv.close();
     } catch {
       // Already closed by a previous repair that failed.
     }
     try {
-      this.#kv = await this.#options.open();
+      this.kv = await this.options.open();
       await this.#revertFailedWrite();
       this.#failure = undefined;
     } catch (error) {
@@ -339,7 +334,7 @@ export class KvRecordStore implements RecordStore {
   }
 
   async #revertFailedWrite(): Promise<void> {
-    const { undo, finished, nextBlockId } = await planRepair(this.#kv, {
+    const { undo, finished, nextBlockId } = await planRepair(this.kv, {
       blocks: this.#blocks,
       uncertainBlocks: this.#uncertainBlocks,
       notes: this.#notes,
@@ -370,7 +365,7 @@ export class KvRecordStore implements RecordStore {
   }
 
   listDeadLetters(query: DeadLetterQuery): Promise<readonly StoredDeadLetter[]> {
-    return this.#deadLetters.list(this.#kv, query).catch(throwUnavailable);
+    return this.#deadLetters.list(this.kv, query).catch(throwUnavailable);
   }
 }
 

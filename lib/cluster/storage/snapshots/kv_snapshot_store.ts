@@ -16,7 +16,6 @@ type Pointer = { readonly id: number; readonly snapshot: StoredSnapshot };
  * which is written last and publishes the snapshot.
  */
 export class KvSnapshotStore implements SnapshotStore {
-  readonly #kv: Deno.Kv;
   /** Replaced and discarded snapshots, with an upper limit of their chunks. */
   #obsolete: { readonly id: number; readonly chunks: number }[] = [];
   /** Resolves when the pointer is loaded. Only this store changes it afterwards. */
@@ -27,16 +26,11 @@ export class KvSnapshotStore implements SnapshotStore {
   /** Serializes publications. */
   readonly #publishing = new Semaphore(1);
 
-  readonly #hasDiskSpace: (bytes: number) => boolean;
-
   /** `hasDiskSpace` keeps a reserve, because a node whose log cannot be written stops. */
   constructor(
-    kv: Deno.Kv,
-    hasDiskSpace: (bytes: number) => boolean = () => true,
-  ) {
-    this.#kv = kv;
-    this.#hasDiskSpace = hasDiskSpace;
-  }
+    private readonly kv: Deno.Kv,
+    private readonly hasDiskSpace: (bytes: number) => boolean = () => true,
+  ) {}
 
   async latest(): Promise<StoredSnapshot | undefined> {
     await this.#load();
@@ -48,7 +42,7 @@ export class KvSnapshotStore implements SnapshotStore {
   }
 
   async #readPointer(): Promise<void> {
-    const { value } = await this.#kv.get(CURRENT_KEY).catch(throwUnreadable);
+    const { value } = await this.kv.get(CURRENT_KEY).catch(throwUnreadable);
     if (value === null) return;
     this.#current = decodeKvValue<Pointer>(
       "snapshot",
@@ -69,7 +63,7 @@ export class KvSnapshotStore implements SnapshotStore {
     const to = Math.min(from + limit, snapshot.chunks);
     if (from >= to) return [];
     const selector = { start: chunkKey(pointer.id, from), end: chunkKey(pointer.id, to) };
-    const found = await Array.fromAsync(this.#kv.list<Uint8Array>(selector)).catch(throwUnreadable);
+    const found = await Array.fromAsync(this.kv.list<Uint8Array>(selector)).catch(throwUnreadable);
     // The snapshot was replaced during the read, so chunks may be missing.
     if (this.#current !== pointer) return undefined;
     if (found.length < to - from) {
@@ -83,8 +77,8 @@ export class KvSnapshotStore implements SnapshotStore {
     this.#orphansDeleted ??= this.#deleteOrphans();
     await this.#orphansDeleted;
     const id = ++this.#lastId;
-    return new KvSnapshotWriter(this.#kv, id, meta, {
-      hasDiskSpace: this.#hasDiskSpace,
+    return new KvSnapshotWriter(this.kv, id, meta, {
+      hasDiskSpace: this.hasDiskSpace,
       publish: (snapshot) => this.#publish({ id, snapshot }),
       finished: (chunkCount) => {
         if (this.#current?.id !== id) this.#obsolete.push({ id, chunks: chunkCount });
@@ -99,7 +93,7 @@ export class KvSnapshotStore implements SnapshotStore {
       const before = this.#current;
       const index = pointer.snapshot.position.index;
       if (before !== undefined && before.snapshot.position.index > index) return before.snapshot;
-      await this.#kv.set(CURRENT_KEY, encodeKvValue("snapshot", pointer));
+      await this.kv.set(CURRENT_KEY, encodeKvValue("snapshot", pointer));
       this.#current = pointer;
       if (before !== undefined) {
         this.#obsolete.push({ id: before.id, chunks: before.snapshot.chunks });
@@ -110,7 +104,7 @@ export class KvSnapshotStore implements SnapshotStore {
 
   /** Deletes by known keys, because listing them would read all values. */
   async #deleteObsolete(): Promise<void> {
-    const batch = new KvBatch(this.#kv);
+    const batch = new KvBatch(this.kv);
     for (const { id, chunks } of this.#obsolete.splice(0)) {
       for (let sequence = 0; sequence < chunks; sequence++) {
         await batch.reserve(1, 0);
@@ -122,11 +116,11 @@ export class KvSnapshotStore implements SnapshotStore {
 
   /** Deletes chunks left by a crash. Must run before any snapshot is written. */
   async #deleteOrphans(): Promise<void> {
-    const batch = new KvBatch(this.#kv);
+    const batch = new KvBatch(this.kv);
     const current = this.#current?.id ?? 0;
     for (const [from, end] of [[0, current], [current + 1, Infinity]] as const) {
       const selector = { start: ["chunk", from], end: ["chunk", end] };
-      for await (const { key } of this.#kv.list(selector, { batchSize: 100 })) {
+      for await (const { key } of this.kv.list(selector, { batchSize: 100 })) {
         await batch.reserve(1, 0);
         batch.delete(key);
       }
@@ -145,18 +139,17 @@ type WriterCallbacks = {
 };
 
 class KvSnapshotWriter implements SnapshotWriter {
-  readonly #id: number;
-  readonly #meta: SnapshotMeta;
-  readonly #callbacks: WriterCallbacks;
   readonly #batch: KvBatch;
   #bytes = 0;
   #checksum = 0;
   chunkCount = 0;
 
-  constructor(kv: Deno.Kv, id: number, meta: SnapshotMeta, callbacks: WriterCallbacks) {
-    this.#id = id;
-    this.#meta = meta;
-    this.#callbacks = callbacks;
+  constructor(
+    kv: Deno.Kv,
+    private readonly id: number,
+    private readonly meta: SnapshotMeta,
+    private readonly callbacks: WriterCallbacks,
+  ) {
     this.#batch = new KvBatch(kv);
   }
 
@@ -166,14 +159,14 @@ class KvSnapshotWriter implements SnapshotWriter {
         `snapshot chunk is ${chunk.length} bytes; the limit is ${STORAGE_LIMITS.valueBytes}`,
       );
     }
-    if (!this.#callbacks.hasDiskSpace(chunk.length)) {
+    if (!this.callbacks.hasDiskSpace(chunk.length)) {
       throw new ConveyorError("resource_exhausted", "not enough disk space for a snapshot");
     }
     this.#checksum = crc32(chunk, this.#checksum);
     this.#bytes += chunk.length;
     const sequence = this.chunkCount++;
     await this.#batch.reserve(1, chunk.length);
-    this.#batch.set(chunkKey(this.#id, sequence), chunk, chunk.length);
+    this.#batch.set(chunkKey(this.id, sequence), chunk, chunk.length);
   }
 
   async publish(expected?: { chunks: number; checksum: number }): Promise<StoredSnapshot> {
@@ -185,14 +178,14 @@ class KvSnapshotWriter implements SnapshotWriter {
       throw new ConveyorError("data_loss", "the snapshot does not match its checksum");
     }
     await this.#batch.commit();
-    const snapshot = { ...this.#meta, chunks, bytes, checksum };
-    const newest = await this.#callbacks.publish(snapshot);
-    await this.#callbacks.finished(this.chunkCount);
+    const snapshot = { ...this.meta, chunks, bytes, checksum };
+    const newest = await this.callbacks.publish(snapshot);
+    await this.callbacks.finished(this.chunkCount);
     return newest;
   }
 
   discard(): Promise<void> {
-    return this.#callbacks.finished(this.chunkCount);
+    return this.callbacks.finished(this.chunkCount);
   }
 }
 

@@ -21,8 +21,6 @@ export type FrameError = "oversized" | "checksum";
  * Splits a stream into frames. Allocates memory only for received bytes, not for announced ones.
  */
 export class FrameReader {
-  readonly #onBody: (body: Uint8Array) => boolean;
-  #maxBytes: number;
   /** The start of an incomplete frame. */
   #partial = new Uint8Array(0);
   #partialBytes = 0;
@@ -31,14 +29,11 @@ export class FrameReader {
    * `onBody` receives each body, which is valid only during the call. If it returns false, reading
    * stops.
    */
-  constructor(maxBytes: number, onBody: (body: Uint8Array) => boolean) {
-    this.#maxBytes = maxBytes;
-    this.#onBody = onBody;
-  }
+  constructor(private maxBytes: number, private readonly onBody: (body: Uint8Array) => boolean) {}
 
   /** Applies from the next frame on. */
   setMaxBytes(maxBytes: number): void {
-    this.#maxBytes = maxBytes;
+    this.maxBytes = maxBytes;
   }
 
   /** Processes the next chunk of the stream. Must not be called again after an error. */
@@ -47,7 +42,7 @@ export class FrameReader {
     while (at < chunk.length) {
       if (this.#partialBytes === 0) {
         const size = frameSize(chunk, at);
-        if (size - HEADER_BYTES > this.#maxBytes) return "oversized";
+        if (size - HEADER_BYTES > this.maxBytes) return "oversized";
         if (at + size <= chunk.length) {
           const outcome = this.#deliver(chunk.subarray(at, at + size));
           if (outcome !== "continue") return errorOf(outcome);
@@ -73,7 +68,7 @@ export class FrameReader {
     this.#partialBytes += taken;
     if (this.#partialBytes < HEADER_BYTES) return taken;
     const size = frameSize(this.#partial, 0);
-    if (size - HEADER_BYTES > this.#maxBytes) return "oversized";
+    if (size - HEADER_BYTES > this.maxBytes) return "oversized";
     if (this.#partialBytes < size) return taken;
     const frame = this.#partial.subarray(0, size);
     this.#partial = new Uint8Array(0);
@@ -93,7 +88,7 @@ export class FrameReader {
   #deliver(frame: Uint8Array): "continue" | StopReason {
     const body = frame.subarray(HEADER_BYTES);
     if (viewOf(frame).getUint32(4) !== crc32(body)) return "checksum";
-    return this.#onBody(body) ? "continue" : "stopped";
+    return this.onBody(body) ? "continue" : "stopped";
   }
 }
 

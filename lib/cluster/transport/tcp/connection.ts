@@ -55,11 +55,7 @@ export class Connection {
    * The IP address of the other side. Read at the start, because a closed socket no longer has it.
    */
   readonly remoteAddress: string;
-  readonly #socket: Socket;
-  readonly #options: ConnectionOptions;
-  #queue: SendQueue;
   readonly #reader: FrameReader;
-  #handler: ConnectionHandler;
   #isClosed = false;
   #isFlushScheduled = false;
   /** Undefined while no write is running. */
@@ -70,16 +66,12 @@ export class Connection {
 
   /** `socket` must be open. The other side can send only small frames until `completeHandshake`. */
   constructor(
-    socket: Socket,
-    queue: SendQueue,
-    handler: ConnectionHandler,
-    options: ConnectionOptions,
+    private readonly socket: Socket,
+    private queue: SendQueue,
+    private handler: ConnectionHandler,
+    private readonly options: ConnectionOptions,
   ) {
     this.remoteAddress = socket.remoteAddress ?? "unknown";
-    this.#socket = socket;
-    this.#queue = queue;
-    this.#handler = handler;
-    this.#options = options;
     this.#reader = new FrameReader(options.limits.helloBytes, (body) => this.#onBody(body));
     this.#lastReceivedAt = this.#lastCheckedAt = options.clock.monotonic();
     socket.on("data", (chunk: Uint8Array) => this.#onData(chunk));
@@ -93,10 +85,10 @@ export class Connection {
    * themselves.
    */
   completeHandshake(handler: ConnectionHandler, queue: SendQueue): void {
-    this.#handler = handler;
-    this.#queue = queue;
-    this.#reader.setMaxBytes(this.#options.limits.frameBytes);
-    this.#lastReceivedAt = this.#lastCheckedAt = this.#options.clock.monotonic();
+    this.handler = handler;
+    this.queue = queue;
+    this.#reader.setMaxBytes(this.options.limits.frameBytes);
+    this.#lastReceivedAt = this.#lastCheckedAt = this.options.clock.monotonic();
     this.#scheduleCheck();
     this.flush();
   }
@@ -116,22 +108,22 @@ export class Connection {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#cancelCheck();
-    if (last === undefined) this.#socket.destroy();
+    if (last === undefined) this.socket.destroy();
     else this.#sendLast(last);
-    this.#handler.onClosed(reason, detail);
+    this.handler.onClosed(reason, detail);
   }
 
   /** Closes the connection after sending the next batch of queued frames. */
   closeGracefully(reason: CloseReason): void {
     // During a write it is unknown whether another batch fits.
-    const last = this.#writeStartedAt === undefined ? this.#queue.takeBatch() : undefined;
+    const last = this.#writeStartedAt === undefined ? this.queue.takeBatch() : undefined;
     this.close(reason, undefined, last ?? new Uint8Array(0));
   }
 
   #sendLast(last: Uint8Array): void {
-    const socket = this.#socket;
-    const cancel = this.#options.timers.after(
-      this.#options.limits.lingerMs,
+    const socket = this.socket;
+    const cancel = this.options.timers.after(
+      this.options.limits.lingerMs,
       () => socket.destroy(),
     );
     socket.once("close", cancel);
@@ -142,10 +134,10 @@ export class Connection {
 
   #write(): void {
     if (this.#isClosed || this.#writeStartedAt !== undefined) return;
-    const batch = this.#queue.takeBatch();
+    const batch = this.queue.takeBatch();
     if (batch === undefined) return;
-    this.#writeStartedAt = this.#options.clock.monotonic();
-    this.#socket.write(batch, (error) => {
+    this.#writeStartedAt = this.options.clock.monotonic();
+    this.socket.write(batch, (error) => {
       this.#writeStartedAt = undefined;
       if (!error) this.#write();
     });
@@ -153,7 +145,7 @@ export class Connection {
 
   #onData(chunk: Uint8Array): void {
     if (this.#isClosed) return;
-    this.#lastReceivedAt = this.#options.clock.monotonic();
+    this.#lastReceivedAt = this.options.clock.monotonic();
     const error = this.#reader.push(chunk);
     if (error !== undefined) this.close(error);
   }
@@ -162,23 +154,23 @@ export class Connection {
   #onBody(body: Uint8Array): boolean {
     let frame: Frame;
     try {
-      frame = this.#options.codec.decode(body);
+      frame = this.options.codec.decode(body);
     } catch (error) {
       if (!(error instanceof FormatError)) throw error;
       this.close("garbage", error.message);
       return false;
     }
-    this.#handler.onFrame(frame);
+    this.handler.onFrame(frame);
     return !this.#isClosed;
   }
 
   #scheduleCheck(): void {
-    const { timers, limits } = this.#options;
+    const { timers, limits } = this.options;
     this.#cancelCheck = timers.after(limits.pingMs, () => this.#checkLiveness());
   }
 
   #checkLiveness(): void {
-    const { clock, limits } = this.#options;
+    const { clock, limits } = this.options;
     const now = clock.monotonic();
     // After a pause of this process, data that arrived meanwhile has not been read yet.
     const wasPaused = now - this.#lastCheckedAt > 2 * limits.pingMs;
@@ -187,7 +179,7 @@ export class Connection {
       if (now - this.#lastReceivedAt > limits.idleMs) return this.close("idle");
       if (now - (this.#writeStartedAt ?? now) > limits.idleMs) return this.close("stalled");
     }
-    this.#queue.pushControl({ type: "ping" });
+    this.queue.pushControl({ type: "ping" });
     this.flush();
     this.#scheduleCheck();
   }

@@ -44,17 +44,14 @@ export class SocketTracker {
 
 /** A timer that can be set again. */
 export class ResettableTimer {
-  readonly #timers: Timers;
   #cancel: Cancel = () => {};
 
-  constructor(timers: Timers) {
-    this.#timers = timers;
-  }
+  constructor(private readonly timers: Timers) {}
 
   /** Replaces the previous timer. */
   set(delay: number, work: () => void): void {
     this.#cancel();
-    this.#cancel = this.#timers.after(delay, work);
+    this.#cancel = this.timers.after(delay, work);
   }
 
   clear(): void {

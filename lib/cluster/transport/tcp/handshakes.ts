@@ -20,27 +20,25 @@ export interface HandshakeCallbacks {
  * so that unknown clients cannot affect the members.
  */
 export class PendingHandshakes {
-  readonly #callbacks: HandshakeCallbacks;
-  readonly #context: PortContext;
   /** Oldest first. */
   readonly #pending = new Set<PendingHandshake>();
 
-  constructor(callbacks: HandshakeCallbacks, context: PortContext) {
-    this.#callbacks = callbacks;
-    this.#context = context;
-  }
+  constructor(
+    private readonly callbacks: HandshakeCallbacks,
+    private readonly context: PortContext,
+  ) {}
 
   accept(socket: Socket): void {
     const handshake: PendingHandshake = new PendingHandshake(
       socket,
-      this.#callbacks,
-      this.#context,
+      this.callbacks,
+      this.context,
       () => {
         this.#pending.delete(handshake);
       },
     );
     this.#pending.add(handshake);
-    if (this.#pending.size <= this.#context.limits.unidentifiedConnections) return;
+    if (this.#pending.size <= this.context.limits.unidentifiedConnections) return;
     // Nodes send their hello at once, so the oldest connection is the least likely to be a node.
     const [oldest] = this.#pending;
     oldest?.close("crowded");
@@ -52,24 +50,16 @@ export class PendingHandshakes {
 }
 
 class PendingHandshake {
-  readonly #socket: Socket;
-  readonly #callbacks: HandshakeCallbacks;
-  readonly #context: PortContext;
   readonly #queue: SendQueue;
   readonly #connection: Connection;
   readonly #timeout: ResettableTimer;
-  readonly #onEnded: () => void;
 
   constructor(
-    socket: Socket,
-    callbacks: HandshakeCallbacks,
-    context: PortContext,
-    onEnded: () => void,
+    private readonly socket: Socket,
+    private readonly callbacks: HandshakeCallbacks,
+    private readonly context: PortContext,
+    private readonly onEnded: () => void,
   ) {
-    this.#socket = socket;
-    this.#callbacks = callbacks;
-    this.#context = context;
-    this.#onEnded = onEnded;
     this.#queue = new SendQueue(context.codec, context.limits);
     this.#connection = new Connection(socket, this.#queue, {
       onFrame: (frame) => this.#onFrame(frame),
@@ -93,7 +83,7 @@ class PendingHandshake {
   #onHello({ purpose }: HelloFrame): void {
     if (!this.#hasNodeCertificate(purpose)) {
       const address = workerAddressOf(purpose) ?? "the address of any member";
-      const { sharedName } = this.#context.sockets;
+      const { sharedName } = this.context.sockets;
       const needed = sharedName ? `the name ${sharedName} (cluster.certificate_name)` : address;
       const message = `the caller's certificate is not valid for ${needed}`;
       return this.#refuse({ reason: "not_member", message });
@@ -118,32 +108,32 @@ class PendingHandshake {
    * node, which only members know.
    */
   #hasNodeCertificate(purpose: HelloFrame["purpose"]): boolean {
-    const { sockets, localNode } = this.#context;
-    const members = this.#callbacks.transport()?.members;
+    const { sockets, localNode } = this.context;
+    const members = this.callbacks.transport()?.members;
     if (sockets.isValidFor === undefined || members === undefined) return true;
     // A worker gets an answer only with the credentials that adding a node needs.
     const worker = workerAddressOf(purpose);
     if (worker !== undefined) {
-      return isAddress(worker) && sockets.isValidFor(this.#socket, parseAddress(worker));
+      return isAddress(worker) && sockets.isValidFor(this.socket, parseAddress(worker));
     }
     const addresses = members.map(({ address }) => address);
     const isMember = purpose?.type === "member" &&
       purpose.peer.incarnation === localNode.incarnation;
     if (isMember && isAddress(purpose.address)) addresses.push(purpose.address);
-    return addresses.some((address) => sockets.isValidFor?.(this.#socket, parseAddress(address)));
+    return addresses.some((address) => sockets.isValidFor?.(this.socket, parseAddress(address)));
   }
 
   #onIntroduction(other: Introduction): void {
-    const reply = this.#callbacks.onIntroduction(other);
+    const reply = this.callbacks.onIntroduction(other);
     if (reply.type === "refused") return this.#refuse(reply.refusal);
     const purpose = { type: "introduction", introduction: reply.introduction } as const;
-    const welcome = this.#context.codec.encode({ type: "welcome", purpose });
+    const welcome = this.context.codec.encode({ type: "welcome", purpose });
     this.#connection.close("closed", undefined, welcome);
   }
 
   #onMember(hello: MemberHello): void {
-    const transport = this.#callbacks.transport();
-    const { localNode } = this.#context;
+    const transport = this.callbacks.transport();
+    const { localNode } = this.context;
     if (transport === undefined) {
       const refusal = checkCaller(localNode, undefined, hello);
       if (refusal !== undefined) this.#refuse(refusal);
@@ -152,10 +142,10 @@ class PendingHandshake {
     const refusal = transport.checkHello(hello);
     if (refusal !== undefined) return this.#refuse(refusal);
     this.#timeout.clear();
-    this.#onEnded();
+    this.onEnded();
     const purpose = { type: "member", identity: transport.identity } as const;
     this.#queue.pushControl({ type: "welcome", purpose });
-    transport.addInbound(hello, this.#socket, this.#connection, this.#queue);
+    transport.addInbound(hello, this.socket, this.#connection, this.#queue);
   }
 
   #refuse(refusal: Refusal): void {
@@ -163,20 +153,20 @@ class PendingHandshake {
     this.#connection.close(
       "refused",
       undefined,
-      this.#context.codec.encode({ type: "refusal", refusal }),
+      this.context.codec.encode({ type: "refusal", refusal }),
     );
   }
 
   #onClosed(reason: CloseReason, detail: string | undefined): void {
     this.#timeout.clear();
-    this.#onEnded();
+    this.onEnded();
     if (reason === "refused" || reason === "closed") return;
     // Without a hello there is no member whose connection was lost, so this counts as rejected.
     this.#report(isRejection(reason) ? reason : "ended", detail);
   }
 
   #report(reason: RejectReason, detail: string | undefined): void {
-    reportRejected(this.#context, reason, { from: this.#connection.remoteAddress, detail });
+    reportRejected(this.context, reason, { from: this.#connection.remoteAddress, detail });
   }
 }
 

@@ -22,11 +22,6 @@ type Caller = { readonly identity: MemberIdentity; readonly address: string };
  * backoff. Meanwhile messages wait in a bounded queue for a short time.
  */
 export class OutboundPeer {
-  readonly member: Member;
-  readonly #own: Caller;
-  readonly #context: PortContext;
-  readonly #openSockets: SocketTracker;
-  readonly #onRemoved: (message: string) => void;
   readonly #queue: SendQueue;
   readonly #requests: PendingRequests;
   readonly #retry: ResettableTimer;
@@ -37,17 +32,12 @@ export class OutboundPeer {
   #lastProblem: string | undefined;
 
   constructor(
-    member: Member,
-    own: Caller,
-    context: PortContext,
-    openSockets: SocketTracker,
-    onRemoved: (message: string) => void,
+    readonly member: Member,
+    private readonly own: Caller,
+    private readonly context: PortContext,
+    private readonly openSockets: SocketTracker,
+    private readonly onRemoved: (message: string) => void,
   ) {
-    this.member = member;
-    this.#own = own;
-    this.#context = context;
-    this.#openSockets = openSockets;
-    this.#onRemoved = onRemoved;
     this.#queue = new SendQueue(context.codec, context.limits);
     this.#requests = new PendingRequests(
       member.id,
@@ -61,9 +51,9 @@ export class OutboundPeer {
 
   send(message: Message): void {
     if (this.#state.name === "closed") return;
-    const error = checkMessageSize(message, this.#context.limits.frameBytes);
-    if (error !== undefined) return this.#context.onFailure(error);
-    this.#countDropped(this.#queue.pushMessage(message, this.#context.clock.monotonic()));
+    const error = checkMessageSize(message, this.context.limits.frameBytes);
+    if (error !== undefined) return this.context.onFailure(error);
+    this.#countDropped(this.#queue.pushMessage(message, this.context.clock.monotonic()));
     if (this.#connection === undefined) this.#dropStale();
     else this.#connection.flush();
   }
@@ -92,7 +82,7 @@ export class OutboundPeer {
     if (state.name === "connecting") state.cancel();
     if (state.name === "open") {
       state.connection.closeGracefully(reason);
-      this.#context.metrics.onConnected?.(this.member.id, false);
+      this.context.metrics.onConnected?.(this.member.id, false);
     }
     this.#failPending(`connection to node ${this.member.id} closed`);
   }
@@ -104,11 +94,11 @@ export class OutboundPeer {
   #connect(): void {
     this.#retry.clear();
     const { address, id: nodeId, incarnation } = this.member;
-    const { identity: own, address: ownAddress } = this.#own;
+    const { identity: own, address: ownAddress } = this.own;
     const peer = { nodeId, incarnation };
     const hello = { type: "member", own, address: ownAddress, peer } as const;
     try {
-      const cancel = dial(address, hello, this.#context, this.#openSockets, (result) => {
+      const cancel = dial(address, hello, this.context, this.openSockets, (result) => {
         this.#onDialResult(result);
       });
       this.#state = { name: "connecting", cancel };
@@ -126,7 +116,7 @@ export class OutboundPeer {
       case "welcome": {
         const { purpose, connection } = result;
         const refusal = purpose.type === "member"
-          ? checkCallee(this.#own.identity.clusterId, this.member, purpose.identity)
+          ? checkCallee(this.own.identity.clusterId, this.member, purpose.identity)
           : undefined;
         if (purpose.type === "member" && refusal === undefined) return this.#onOpen(connection);
         connection.close("refused");
@@ -142,7 +132,7 @@ export class OutboundPeer {
   }
 
   #onOpen(connection: Connection): void {
-    const { clock, log, metrics } = this.#context;
+    const { clock, log, metrics } = this.context;
     this.#state = { name: "open", connection, since: clock.monotonic() };
     this.#lastProblem = undefined;
     this.#dropStale();
@@ -169,7 +159,7 @@ export class OutboundPeer {
   }
 
   #onLost(reason: CloseReason, detail: string | undefined): void {
-    const { clock, log, limits, metrics } = this.#context;
+    const { clock, log, limits, metrics } = this.context;
     const { id, address } = this.member;
     if (this.#state.name === "closed") return;
     metrics.onConnected?.(id, false);
@@ -184,7 +174,7 @@ export class OutboundPeer {
   #onUnreachable(reason: string): void {
     const { id, address } = this.member;
     if (reason !== this.#lastProblem) {
-      this.#context.log.info(`cannot reach node ${id}`, { address, reason });
+      this.context.log.info(`cannot reach node ${id}`, { address, reason });
     }
     this.#lastProblem = reason;
     this.#scheduleRetry();
@@ -194,14 +184,14 @@ export class OutboundPeer {
     if (refusal.reason === "not_ready") return this.#onUnreachable(refusal.message);
     // The node reports its removal itself, with the remedy for a voter or a worker.
     const fields = refusal.reason === "removed" ? { reason: refusal.reason } : refusal;
-    this.#context.log.warn(`node ${this.member.id} refused the connection`, fields);
-    this.#context.onRefused(this.member.id, refusal);
+    this.context.log.warn(`node ${this.member.id} refused the connection`, fields);
+    this.context.onRefused(this.member.id, refusal);
     this.#retrySlowly(refusal);
-    if (refusal.reason === "removed") this.#onRemoved(refusal.message);
+    if (refusal.reason === "removed") this.onRemoved(refusal.message);
   }
 
   #onMismatch(refusal: Refusal): void {
-    this.#context.log.warn(
+    this.context.log.warn(
       `connection to node ${this.member.id} closed after the handshake`,
       refusal,
     );
@@ -216,7 +206,7 @@ export class OutboundPeer {
   }
 
   #scheduleRetry(): void {
-    const { rng, limits: { backoffMinMs, backoffMaxMs } } = this.#context;
+    const { rng, limits: { backoffMinMs, backoffMaxMs } } = this.context;
     this.#state = { name: "waiting" };
     this.#failPending(this.#unreachableMessage());
     const backoff = { initial: backoffMinMs, max: backoffMaxMs };
@@ -235,11 +225,11 @@ export class OutboundPeer {
 
   /** Drops old messages: their sender has sent newer ones meanwhile. */
   #dropStale(): void {
-    const { clock, limits } = this.#context;
+    const { clock, limits } = this.context;
     this.#countDropped(this.#queue.dropMessagesBefore(clock.monotonic() - limits.queueMs));
   }
 
   #countDropped(messages: number): void {
-    if (messages > 0) this.#context.metrics.onDropped?.(this.member.id, messages);
+    if (messages > 0) this.context.metrics.onDropped?.(this.member.id, messages);
   }
 }

@@ -12,21 +12,18 @@ type Pending = {
 
 /** The unanswered requests to one peer. */
 export class PendingRequests {
-  readonly #peer: NodeId;
-  readonly #queue: SendQueue;
-  readonly #limits: TransportLimits;
-  readonly #flush: () => void;
   readonly #pending = new Map<number, Pending>();
   #assembler: BodyAssembler;
   #bytes = 0;
   #lastId = 0;
 
   /** `flush` is called after a frame was queued. */
-  constructor(peer: NodeId, queue: SendQueue, limits: TransportLimits, flush: () => void) {
-    this.#peer = peer;
-    this.#flush = flush;
-    this.#queue = queue;
-    this.#limits = limits;
+  constructor(
+    private readonly peer: NodeId,
+    private readonly queue: SendQueue,
+    private readonly limits: TransportLimits,
+    private readonly flush: () => void,
+  ) {
     this.#assembler = new BodyAssembler(limits.requestBytes);
   }
 
@@ -36,7 +33,7 @@ export class PendingRequests {
     if (error !== undefined) return Promise.reject(error);
     const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
     const id = ++this.#lastId;
-    const body = this.#queue.pushBody("request", id, data);
+    const body = this.queue.pushBody("request", id, data);
     const onAbort = () => this.#cancel(id);
     const cleanUp = () => signal?.removeEventListener("abort", onAbort);
     signal?.addEventListener("abort", onAbort);
@@ -47,7 +44,7 @@ export class PendingRequests {
       resolve: (answer) => (cleanUp(), resolve(answer)),
       reject: (error) => (cleanUp(), reject(error)),
     });
-    this.#flush();
+    this.flush();
     return promise;
   }
 
@@ -65,19 +62,19 @@ export class PendingRequests {
 
   /** Rejects all requests after the connection was lost. */
   failAll(reason: string): void {
-    this.#assembler = new BodyAssembler(this.#limits.requestBytes);
+    this.#assembler = new BodyAssembler(this.limits.requestBytes);
     for (const [id, { body }] of [...this.#pending]) {
       const error = body.state === "waiting"
         ? new ConveyorError("unavailable", reason)
         : new ConveyorError("outcome_unknown", `${reason} before the response arrived`);
-      this.#queue.dropBody(body);
+      this.queue.dropBody(body);
       this.#take(id)?.reject(error);
     }
   }
 
   #checkLimits(data: Uint8Array, signal: AbortSignal | undefined): ConveyorError | undefined {
     if (signal?.aborted) return cancelled();
-    const { requestBytes, pendingRequestBytes, pendingRequests } = this.#limits;
+    const { requestBytes, pendingRequestBytes, pendingRequests } = this.limits;
     if (data.length > requestBytes) {
       return new ConveyorError(
         "resource_exhausted",
@@ -87,7 +84,7 @@ export class PendingRequests {
     const isFull = this.#pending.size >= pendingRequests ||
       this.#bytes + data.length > pendingRequestBytes;
     return isFull
-      ? new ConveyorError("unavailable", `too many pending requests to node ${this.#peer}`)
+      ? new ConveyorError("unavailable", `too many pending requests to node ${this.peer}`)
       : undefined;
   }
 
@@ -95,10 +92,10 @@ export class PendingRequests {
     const pending = this.#take(id);
     if (pending === undefined) return;
     const mayHaveArrived = pending.body.state !== "waiting";
-    this.#queue.dropBody(pending.body);
+    this.queue.dropBody(pending.body);
     if (mayHaveArrived) {
-      this.#queue.pushControl({ type: "cancel", id });
-      this.#flush();
+      this.queue.pushControl({ type: "cancel", id });
+      this.flush();
     }
     pending.reject(cancelled());
   }

@@ -29,8 +29,6 @@ export type Body = {
  * entries in memory.
  */
 export class SendQueue {
-  readonly #codec: FrameCodec;
-  readonly #limits: TransportLimits;
   #controls: Frame[] = [];
   readonly #messages = new Queue<QueuedMessage>();
   #messageBytes = 0;
@@ -39,10 +37,7 @@ export class SendQueue {
   #bodyCount = 0;
   #bodyBytes = 0;
 
-  constructor(codec: FrameCodec, limits: TransportLimits) {
-    this.#codec = codec;
-    this.#limits = limits;
-  }
+  constructor(private readonly codec: FrameCodec, private readonly limits: TransportLimits) {}
 
   /** Number of requests, responses and failures that are not sent completely. */
   get bodyCount(): number {
@@ -70,8 +65,8 @@ export class SendQueue {
     this.#messageBytes += bytes;
     let dropped = 0;
     while (
-      this.#messages.size > this.#limits.queueMessages ||
-      this.#messageBytes > this.#limits.queueBytes
+      this.#messages.size > this.limits.queueMessages ||
+      this.#messageBytes > this.limits.queueBytes
     ) {
       this.#takeMessage();
       dropped++;
@@ -132,19 +127,19 @@ export class SendQueue {
     const frames: Uint8Array[] = [];
     let bytes = 0;
     const add = (frame: Frame): void => {
-      const encoded = this.#codec.encode(frame);
+      const encoded = this.codec.encode(frame);
       frames.push(encoded);
       bytes += encoded.length;
     };
     for (const frame of this.#controls.splice(0)) add(frame);
-    while (bytes < this.#limits.batchBytes) {
+    while (bytes < this.limits.batchBytes) {
       const next = this.#takeMessage();
       if (next === undefined) break;
       add({ type: "message", message: next.message });
     }
     for (let next = this.#takeBody(); next !== undefined; next = this.#takeBody()) {
       add(next);
-      if (bytes >= this.#limits.batchBytes) break;
+      if (bytes >= this.limits.batchBytes) break;
     }
     return frames.length > 1 ? concatBytes(frames) : frames[0];
   }
@@ -167,7 +162,7 @@ export class SendQueue {
   }
 
   #takeFragment(body: Body): Frame {
-    const data = body.remaining.subarray(0, this.#limits.fragmentBytes);
+    const data = body.remaining.subarray(0, this.limits.fragmentBytes);
     const more = data.length < body.remaining.length;
     body.remaining = more ? body.remaining.subarray(data.length) : NO_BYTES;
     this.#bodyBytes -= data.length;

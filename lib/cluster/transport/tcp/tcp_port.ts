@@ -72,7 +72,6 @@ export async function openRaftPort(options: RaftPortOptions): Promise<RaftPort> 
 }
 
 class TcpRaftPort implements RaftPort {
-  readonly #context: PortContext;
   readonly #openSockets = new SocketTracker();
   readonly #handshakes: PendingHandshakes;
   readonly #stopping = new AbortController();
@@ -81,8 +80,7 @@ class TcpRaftPort implements RaftPort {
   #transport: TcpTransport | undefined;
   #introductionHandler: IntroductionHandler | undefined;
 
-  constructor(context: PortContext) {
-    this.#context = context;
+  constructor(private readonly context: PortContext) {
     this.#handshakes = new PendingHandshakes({
       onIntroduction: (other) =>
         answerIntroduction(
@@ -97,13 +95,13 @@ class TcpRaftPort implements RaftPort {
 
   async listen(address: string, advertise: string | undefined, share?: PortShare): Promise<void> {
     const { host, port } = parseAddress(address);
-    this.#listener = await this.#context.sockets.listen(
+    this.#listener = await this.context.sockets.listen(
       { host, port },
       (socket) => {
         this.#openSockets.add(socket);
         this.#handshakes.accept(socket);
       },
-      (error) => this.#context.log.warn("cannot accept a connection", { reason: error.message }),
+      (error) => this.context.log.warn("cannot accept a connection", { reason: error.message }),
       share,
     );
     this.#address = advertise ?? formatAddress({ host, port: this.#listener.port });
@@ -120,7 +118,7 @@ class TcpRaftPort implements RaftPort {
   ): Promise<Introduction> {
     const stopping = this.#stopping.signal;
     const anySignal = signal === undefined ? stopping : AbortSignal.any([signal, stopping]);
-    return sendIntroduction(address, own, anySignal, this.#context, this.#openSockets);
+    return sendIntroduction(address, own, anySignal, this.context, this.#openSockets);
   }
 
   onIntroduction(handler: IntroductionHandler): void {
@@ -134,7 +132,7 @@ class TcpRaftPort implements RaftPort {
         "this node has already joined a cluster, or is stopping",
       );
     }
-    const transport = new TcpTransport(cluster, handler, this.#context, this.#address, () => {
+    const transport = new TcpTransport(cluster, handler, this.context, this.#address, () => {
       this.#transport = undefined;
     });
     this.#transport = transport;

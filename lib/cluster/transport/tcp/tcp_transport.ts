@@ -15,41 +15,31 @@ import type { Socket } from "./sockets.ts";
  * connections that the others have opened.
  */
 export class TcpTransport implements ClusterTransport {
-  readonly #context: PortContext;
-  readonly #handler: TransportHandler;
   readonly #openSockets = new SocketTracker();
-  readonly #address: string;
-  readonly #onClosed: () => void;
   readonly #peers = new Map<NodeId, OutboundPeer>();
   readonly #inbound = new Map<NodeId, InboundPeer>();
   /** Callers that the log of this node doesn't contain yet. */
   readonly #newer = new Map<NodeId, Member>();
   /** Members that were refused for their version. They would stop at a log entry that they cannot read. */
   readonly #outdated = new Set<NodeId>();
-  #cluster: Cluster;
   #isClosed = false;
 
   constructor(
-    cluster: Cluster,
-    handler: TransportHandler,
-    context: PortContext,
-    address: string,
-    onClosed: () => void,
+    private cluster: Cluster,
+    private readonly handler: TransportHandler,
+    private readonly context: PortContext,
+    private readonly address: string,
+    private readonly onClosed: () => void,
   ) {
-    this.#cluster = cluster;
-    this.#address = address;
-    this.#handler = handler;
-    this.#context = context;
-    this.#onClosed = onClosed;
     this.setMembers(cluster.members, cluster.removed);
   }
 
   get members(): readonly Member[] {
-    return this.#cluster.members;
+    return this.cluster.members;
   }
 
   get identity(): MemberIdentity {
-    return { clusterId: this.#cluster.clusterId, ...this.#context.localNode };
+    return { clusterId: this.cluster.clusterId, ...this.context.localNode };
   }
 
   send(to: NodeId, message: Message): void {
@@ -67,7 +57,7 @@ export class TcpTransport implements ClusterTransport {
 
   setMembers(members: readonly Member[], removed: RemovedIds = new Set()): void {
     if (this.#isClosed) return;
-    this.#cluster = { clusterId: this.#cluster.clusterId, members, removed };
+    this.cluster = { clusterId: this.cluster.clusterId, members, removed };
     for (const [id, caller] of this.#newer) {
       const member = members.find((it) => it.id === id && !isAwaited(it));
       // A node that catches up passes the address that a single node had at its first start.
@@ -79,9 +69,9 @@ export class TcpTransport implements ClusterTransport {
   }
 
   #updatePeers(): void {
-    const { nodeId: ownId } = this.#context.localNode;
+    const { nodeId: ownId } = this.context.localNode;
     const others = new Map(
-      [...this.#cluster.members, ...this.#newer.values()]
+      [...this.cluster.members, ...this.#newer.values()]
         .filter((member) => member.id !== ownId && !isAwaited(member))
         .map((member) => [member.id, member]),
     );
@@ -90,7 +80,7 @@ export class TcpTransport implements ClusterTransport {
       peer.close("removed");
       this.#peers.delete(id);
       this.#inbound.get(id)?.close("removed");
-      if (!others.has(id)) this.#context.metrics.onRemoved?.(id);
+      if (!others.has(id)) this.context.metrics.onRemoved?.(id);
     }
     for (const [id, member] of others) {
       if (this.#peers.has(id)) continue;
@@ -98,10 +88,10 @@ export class TcpTransport implements ClusterTransport {
         id,
         new OutboundPeer(
           member,
-          { identity: this.identity, address: this.#address },
-          this.#context,
+          { identity: this.identity, address: this.address },
+          this.context,
           this.#openSockets,
-          (message) => this.#handler.onRemoved?.(message),
+          (message) => this.handler.onRemoved?.(message),
         ),
       );
     }
@@ -109,7 +99,7 @@ export class TcpTransport implements ClusterTransport {
 
   /** Returns a refusal unless the caller can be passed to `addInbound`. */
   checkHello(hello: MemberHello): Refusal | undefined {
-    const refusal = checkCaller(this.#context.localNode, this.#cluster, hello);
+    const refusal = checkCaller(this.context.localNode, this.cluster, hello);
     const { nodeId } = hello.own;
     if (refusal === undefined) this.#outdated.delete(nodeId);
     else if (refusal.reason === "version" && this.#peers.has(nodeId)) this.#outdated.add(nodeId);
@@ -137,8 +127,8 @@ export class TcpTransport implements ClusterTransport {
       from,
       connection,
       queue,
-      handler: this.#handler,
-      context: this.#context,
+      handler: this.handler,
+      context: this.context,
       onEnded: () => {
         if (this.#inbound.get(from) !== inbound) return;
         this.#inbound.delete(from);
@@ -154,7 +144,7 @@ export class TcpTransport implements ClusterTransport {
   }
 
   #mayMove({ id, worker }: Member): boolean {
-    return worker ?? this.#cluster.members.every((it) => it.id === id || it.worker);
+    return worker ?? this.cluster.members.every((it) => it.id === id || it.worker);
   }
 
   async close(): Promise<void> {
@@ -163,7 +153,7 @@ export class TcpTransport implements ClusterTransport {
       for (const peer of this.#peers.values()) peer.close("closed");
       this.#peers.clear();
       for (const inbound of [...this.#inbound.values()]) inbound.close("closed");
-      this.#onClosed();
+      this.onClosed();
     }
     await this.#openSockets.waitUntilClosed();
   }

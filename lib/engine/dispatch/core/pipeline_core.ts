@@ -44,7 +44,6 @@ type Placed<R extends Item> = { readonly lane: Lane<R>; batch: Batch<R> };
 
 /** Takes the records of one pipeline through its stages. */
 export class PipelineCore<R extends Item> {
-  #plan: Plan;
   #stages = new Map<string, Stage<R>>();
   /** The stage whose calls run each stage in the tail of a pass. */
   #heads = new Map<string, Stage<R>>();
@@ -67,10 +66,9 @@ export class PipelineCore<R extends Item> {
   #callCount = 0;
   #effects: Effect<R>[] = [];
 
-  constructor(now: Instant, plan: Plan, private readonly options: PipelineCoreOptions<R>) {
+  constructor(now: Instant, private plan: Plan, private readonly options: PipelineCoreOptions<R>) {
     this.#admission = new Admission(options.limits);
     this.#overflow = new Overflow(options.limits.overflowGraceMs);
-    this.#plan = plan;
     this.#context = this.#applyPlan(now, plan);
   }
 
@@ -177,7 +175,7 @@ export class PipelineCore<R extends Item> {
         return lane.load(batch, this.#context);
       }
       case "not_taken": {
-        const lane = this.#admission.onRefused(input.refusal, now.monotonic, this.#plan);
+        const lane = this.#admission.onRefused(input.refusal, now.monotonic, this.plan);
         if (lane.batches.length === 0 && !lane.isQueued) this.#lanes.delete(lane.key);
         return;
       }
@@ -242,10 +240,10 @@ export class PipelineCore<R extends Item> {
     const { limits, rng, describeFailure } = this.options;
     const [previous, previousTail] = [this.#stages, [...this.#heads.keys()]];
     // A record passes the pipeline wholly by one version.
-    if (plan.processing !== this.#plan.processing) {
+    if (plan.processing !== this.plan.processing) {
       for (const lane of this.#lanes.values()) lane.goBack();
     }
-    this.#plan = plan;
+    this.plan = plan;
     const setPause = (id: string, reason: string | undefined) => {
       if (reason === undefined) this.#healthOf(id).resume("paused");
       else this.#healthOf(id).block("paused", reason, now.wall);
@@ -294,7 +292,7 @@ export class PipelineCore<R extends Item> {
       for (const lane of this.#lanes.values()) this.#admission.add(lane);
     }
     this.#laneBatches = laneBatches;
-    const next = this.#admission.next(now, this.#plan, laneBatches, this.#lead.isActive);
+    const next = this.#admission.next(now, this.plan, laneBatches, this.#lead.isActive);
     if (next) this.#effects.push({ type: "take", lane: next.lane.key, request: next.request });
   }
 
@@ -302,7 +300,7 @@ export class PipelineCore<R extends Item> {
     if (this.#lead.isActive) return Infinity;
     if (!this.isBlocked) {
       // The limit allows a batch for each call of a stage, one being loaded, and one being settled.
-      return this.#plan.stages.reduce((sum, it) => sum + (it.isOrdered ? 1 : it.maxCalls), 1);
+      return this.plan.stages.reduce((sum, it) => sum + (it.isOrdered ? 1 : it.maxCalls), 1);
     }
     // A stage that looks ahead gets one more for each call, with all that has arrived since the last.
     const { batchesBehindBlocked } = this.options.limits;

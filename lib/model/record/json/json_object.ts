@@ -25,20 +25,16 @@ import { InvalidJsonError } from "./scan.ts";
  */
 export class JsonObject {
   #row: Row;
-  /** The text of `#row`; undefined after an edit, until it is needed. */
-  #text: string | undefined;
-  #spacing: Spacing;
 
   /** `isChecked`: all values are known to be valid JSON. */
   private constructor(
     row: Row,
-    text: string | undefined,
-    spacing: Spacing,
+    /** The text of `#row`; undefined after an edit, until it is needed. */
+    private text: string | undefined,
+    private spacing: Spacing,
     readonly isChecked: boolean,
   ) {
     this.#row = row;
-    this.#text = text;
-    this.#spacing = spacing;
   }
 
   /** The values must be valid JSON without space around them. */
@@ -77,7 +73,7 @@ export class JsonObject {
   }
 
   copy(): JsonObject {
-    return new JsonObject(this.#row, this.#text, this.#spacing, this.isChecked);
+    return new JsonObject(this.#row, this.text, this.spacing, this.isChecked);
   }
 
   /** Returns an object for a row that is made of the values of this one. */
@@ -92,17 +88,17 @@ export class JsonObject {
   /** The layout with which `ofFit` reads the text again; undefined if there is none, or it is not worth keeping. */
   get layout(): Layout | undefined {
     const { layout } = this.#row;
-    return layout.isShared && this.isChecked && this.#spacing !== "other" ? layout : undefined;
+    return layout.isShared && this.isChecked && this.spacing !== "other" ? layout : undefined;
   }
 
   /** The text, if it need not be joined. */
   get knownText(): string | undefined {
-    return this.#text;
+    return this.text;
   }
 
   /** The length of the text. */
   get length(): number {
-    return this.#text?.length ?? this.#row.layout.punctuationChars + valueChars(this.#row);
+    return this.text?.length ?? this.#row.layout.punctuationChars + valueChars(this.#row);
   }
 
   get names(): readonly string[] {
@@ -157,9 +153,9 @@ export class JsonObject {
   set(path: string, value: string): boolean {
     const row = setInRow(this.#row, path, value);
     if (row === undefined) return false;
-    const text = this.#spacing === "none" ? this.#text : undefined;
+    const text = this.spacing === "none" ? this.text : undefined;
     this.#replace(row);
-    if (text !== undefined && row instanceof ExtendedRow) this.#text = row.extendText(text);
+    if (text !== undefined && row instanceof ExtendedRow) this.text = row.extendText(text);
     return true;
   }
 
@@ -185,13 +181,13 @@ export class JsonObject {
   }
 
   toString(): string {
-    return this.#text ??= joinRow(this.#row);
+    return this.text ??= joinRow(this.#row);
   }
 
   #replace(row: Row): void {
     if (row === this.#row) return;
     this.#row = row;
-    this.#text = undefined;
-    this.#spacing = "none";
+    this.text = undefined;
+    this.spacing = "none";
   }
 }

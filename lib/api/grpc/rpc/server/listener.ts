@@ -10,19 +10,17 @@ import type { PortShare } from "../../../../base/ports/mod.ts";
  */
 export class ConnectionListener {
   readonly #server: Server;
-  readonly #timers: Timers;
   readonly #sockets = new Set<Socket>();
   #refused = 0;
   #onAllClosed: (() => void) | undefined;
 
   private constructor(
-    timers: Timers,
+    private readonly timers: Timers,
     accept: (socket: Socket) => void,
     maxConnections: number,
     tls: TlsServerOptions | undefined,
     private readonly share: PortShare | undefined,
   ) {
-    this.#timers = timers;
     const serve = (socket: Socket) => {
       this.#destroyAfterEnd(socket);
       socket.setNoDelay();
@@ -118,7 +116,7 @@ export class ConnectionListener {
   #destroyAfterEnd(socket: Socket): void {
     let cancel = () => {};
     socket.once("finish", () => {
-      cancel = this.#timers.after(GRPC_LIMITS.lingerMs, () => socket.destroy());
+      cancel = this.timers.after(GRPC_LIMITS.lingerMs, () => socket.destroy());
     });
     socket.once("close", () => cancel());
   }
