@@ -1,5 +1,4 @@
-import { parseDuration } from "../mod.ts";
-import { type NodeId, nodeId } from "../mod.ts";
+import { type NodeId, nodeId, parseDuration } from "../mod.ts";
 import type { AlertFormatName } from "./alerts.ts";
 import { type Address, publicHostOf } from "./address.ts";
 import type { Network } from "./network.ts";

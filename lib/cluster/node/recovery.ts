@@ -1,6 +1,11 @@
 import { crc32 } from "node:zlib";
-import { ConveyorError, FatalError } from "../../base/mod.ts";
-import type { LogIndex, NodeLimits, Term } from "../../base/mod.ts";
+import {
+  ConveyorError,
+  FatalError,
+  type LogIndex,
+  type NodeLimits,
+  type Term,
+} from "../../base/mod.ts";
 import {
   decodeMembership,
   type Entry,

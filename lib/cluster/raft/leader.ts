@@ -1,5 +1,4 @@
-import { NO_BYTES } from "../../base/mod.ts";
-import type { LogIndex, Millis, NodeId } from "../../base/mod.ts";
+import { type LogIndex, type Millis, NO_BYTES, type NodeId } from "../../base/mod.ts";
 import { becomeFollower } from "./follower.ts";
 import type { Input } from "./input.ts";
 import { isQuorum, isSingleChange, quorumValue, voters } from "./membership.ts";

@@ -1,5 +1,4 @@
-import { ARRAY_BYTES, NO_BYTES } from "../../base/mod.ts";
-import type { LogIndex, Term } from "../../base/mod.ts";
+import { ARRAY_BYTES, type LogIndex, NO_BYTES, type Term } from "../../base/mod.ts";
 import type { Entry, LogPosition, RecoveredState } from "./types.ts";
 
 /**

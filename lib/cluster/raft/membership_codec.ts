@@ -1,5 +1,4 @@
-import { nodeId } from "../../base/mod.ts";
-import type { ClusterId, Incarnation } from "../../base/mod.ts";
+import { type ClusterId, type Incarnation, nodeId } from "../../base/mod.ts";
 import type { Entry, Membership } from "./types.ts";
 
 /** Encodes the data of a membership entry as JSON; there are few of them. */

@@ -1,5 +1,4 @@
-import { integerBetween } from "../../base/mod.ts";
-import type { Millis, NodeId, Rng, Term } from "../../base/mod.ts";
+import { integerBetween, type Millis, type NodeId, type Rng, type Term } from "../../base/mod.ts";
 import type { Effect, RaftStatus, RoleName } from "./effect.ts";
 import { RaftLog } from "./log.ts";
 import { findMember, isAwaited, MembershipHistory, voters } from "./membership.ts";

@@ -1,6 +1,5 @@
 import { join } from "../../base/paths/mod.ts";
-import { FatalError, messageOf } from "../../base/mod.ts";
-import type { Incarnation, NodeId } from "../../base/mod.ts";
+import { FatalError, type Incarnation, messageOf, type NodeId } from "../../base/mod.ts";
 import { BackupFiles } from "./backups/backup_files.ts";
 import { syncDirectory } from "./files/replace_file.ts";
 import { IdentityFile } from "./identity/identity_file.ts";

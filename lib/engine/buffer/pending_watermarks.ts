@@ -1,5 +1,4 @@
-import type { Timestamp } from "../../base/mod.ts";
-import { RECORD_LIMITS } from "../../base/mod.ts";
+import { RECORD_LIMITS, type Timestamp } from "../../base/mod.ts";
 
 /** A source's promise that the partition is complete up to `position`. */
 export type PendingWatermark = {

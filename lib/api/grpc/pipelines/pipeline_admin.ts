@@ -20,6 +20,7 @@ import {
   validateForNodes,
   validateNode,
   validatePushPaths,
+  withoutPasswords,
 } from "../../../engine/catalog/mod.ts";
 import type { GetPipelineResponse } from "../../../../proto/gen/conveyor_etl/router/GetPipelineResponse.ts";
 import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
@@ -35,7 +36,6 @@ import { addDismissNotices } from "./dismiss_notices.ts";
 import { getHosting, type Hosting } from "./hosting.ts";
 import { addMirrorAdmin, listObstacles } from "./mirror_admin.ts";
 import * as requests from "./requests.ts";
-import { withoutPasswords } from "../../../engine/catalog/mod.ts";
 import { toPipelineConfig } from "./pipeline_config.ts";
 import { toPipelineStatus } from "./responses.ts";
 import { showProgress } from "../rpc/record_texts.ts";

@@ -1,7 +1,6 @@
 import type { Buffer } from "node:buffer";
 import { constants } from "node:http2";
-import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
-import { status as Code } from "@grpc/grpc-js";
+import { type ServerDuplexStream, type ServerWritableStream, status as Code } from "@grpc/grpc-js";
 import type { Identity } from "../../../base/auth/mod.ts";
 import type { Millis, Timers } from "../../../base/mod.ts";
 import { Call } from "./call.ts";

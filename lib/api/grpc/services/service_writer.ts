@@ -4,16 +4,16 @@
  */
 import { Buffer } from "node:buffer";
 import type { Millis, Revision } from "../../../base/mod.ts";
-import type { ServiceEventKind } from "../../../cluster/state/mod.ts";
-import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import {
   allOwnedPartitions,
   effectiveHealth,
   type HealthStatus,
   ownedPartitionsIn,
   type Service,
+  type ServiceEventKind,
   type ServiceType,
 } from "../../../cluster/state/mod.ts";
+import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 
 /** `common.ServiceType`. */
 const SERVICE_TYPE_NUMBERS = {

@@ -1,5 +1,4 @@
-import type { Client, Metadata, ServiceError } from "@grpc/grpc-js";
-import { status as Code } from "@grpc/grpc-js";
+import { type Client, type Metadata, type ServiceError, status as Code } from "@grpc/grpc-js";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { CLI_LIMITS, type Clock } from "../../../base/mod.ts";
 import type { HeartbeatRequest } from "../../../../proto/gen/conveyor_etl/registry/HeartbeatRequest.ts";

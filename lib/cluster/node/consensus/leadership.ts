@@ -1,5 +1,10 @@
-import { ConveyorError, WAIT_LIMITS } from "../../../base/mod.ts";
-import type { Millis, NodeId, Timers } from "../../../base/mod.ts";
+import {
+  ConveyorError,
+  type Millis,
+  type NodeId,
+  type Timers,
+  WAIT_LIMITS,
+} from "../../../base/mod.ts";
 import { waitFor } from "../../../base/wait.ts";
 import type { RaftStatus } from "../../raft/mod.ts";
 

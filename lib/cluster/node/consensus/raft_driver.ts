@@ -1,12 +1,13 @@
-import { FatalError, messageOf } from "../../../base/mod.ts";
-import type {
-  Cancel,
-  Clock,
-  LogIndex,
-  NodeId,
-  NodeLimits,
-  Term,
-  Timers,
+import {
+  type Cancel,
+  type Clock,
+  FatalError,
+  type LogIndex,
+  messageOf,
+  type NodeId,
+  type NodeLimits,
+  type Term,
+  type Timers,
 } from "../../../base/mod.ts";
 import type {
   Effect,

@@ -1,5 +1,11 @@
-import { ConveyorError, WAIT_LIMITS } from "../../../base/mod.ts";
-import type { Cancel, LogIndex, Millis, Timers } from "../../../base/mod.ts";
+import {
+  type Cancel,
+  ConveyorError,
+  type LogIndex,
+  type Millis,
+  type Timers,
+  WAIT_LIMITS,
+} from "../../../base/mod.ts";
 import { type Waiter, waitFor } from "../../../base/wait.ts";
 import type { Applier } from "./applier.ts";
 import type { Leadership } from "./leadership.ts";

@@ -1,6 +1,12 @@
 import { createHash } from "node:crypto";
-import { ConveyorError, FatalError, nodeId } from "../../../base/mod.ts";
-import type { ClusterId, Millis, Timers } from "../../../base/mod.ts";
+import {
+  type ClusterId,
+  ConveyorError,
+  FatalError,
+  type Millis,
+  nodeId,
+  type Timers,
+} from "../../../base/mod.ts";
 import { encodeMembership, isAwaited, type Member, type Membership } from "../../raft/mod.ts";
 import type { IdentityStore, LogStore, SnapshotStore } from "../../storage/mod.ts";
 import type { Introduction, RaftPort } from "../../transport/mod.ts";

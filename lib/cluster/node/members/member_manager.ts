@@ -17,8 +17,13 @@ import {
   type MembershipChange,
   startedMembers,
 } from "../../raft/mod.ts";
-import { findWorker, isReservedId, isWorker } from "../../state/mod.ts";
-import type { Command, ForgetNode } from "../../state/mod.ts";
+import {
+  type Command,
+  findWorker,
+  type ForgetNode,
+  isReservedId,
+  isWorker,
+} from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { RaftDriver } from "../consensus/raft_driver.ts";
 import { CatchUp } from "./catch_up.ts";

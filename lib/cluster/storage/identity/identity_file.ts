@@ -1,5 +1,10 @@
-import { FatalError, tryParseJson } from "../../../base/mod.ts";
-import type { Incarnation, NodeId, Term } from "../../../base/mod.ts";
+import {
+  FatalError,
+  type Incarnation,
+  type NodeId,
+  type Term,
+  tryParseJson,
+} from "../../../base/mod.ts";
 import { decodeVersioned, DIRECTORY_FORMAT, encodeChecksummed } from "../files/checksummed_json.ts";
 import { replaceFile, replaceFileInBackground } from "../files/replace_file.ts";
 import type { Identity, IdentityStore } from "./identity_store.ts";

@@ -1,6 +1,5 @@
 import { crc32 } from "node:zlib";
-import { FatalError } from "../../../base/mod.ts";
-import type { LogIndex } from "../../../base/mod.ts";
+import { FatalError, type LogIndex } from "../../../base/mod.ts";
 import type { Entry, EntryKind } from "../../raft/mod.ts";
 
 const KINDS: readonly EntryKind[] = ["noop", "command", "membership"];

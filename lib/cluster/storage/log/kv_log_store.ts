@@ -1,5 +1,10 @@
-import { FatalError, joinBytes, splitBytes, STORAGE_LIMITS } from "../../../base/mod.ts";
-import type { LogIndex } from "../../../base/mod.ts";
+import {
+  FatalError,
+  joinBytes,
+  type LogIndex,
+  splitBytes,
+  STORAGE_LIMITS,
+} from "../../../base/mod.ts";
 import { type Entry, type HardState, type LogPosition, ORIGIN } from "../../raft/mod.ts";
 import { checkFormat, FORMAT } from "../files/checksummed_json.ts";
 import { KvBatch } from "../files/kv_batch.ts";

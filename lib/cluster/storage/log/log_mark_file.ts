@@ -1,5 +1,4 @@
-import { FatalError } from "../../../base/mod.ts";
-import type { LogIndex, NodeId } from "../../../base/mod.ts";
+import { FatalError, type LogIndex, type NodeId } from "../../../base/mod.ts";
 import type { HardState } from "../../raft/mod.ts";
 import { SlotFile } from "../files/slot_file.ts";
 

@@ -8,13 +8,13 @@ import type { Introduction as WireIntroduction } from "../../../../proto/gen/con
 import type { Refusal as WireRefusal } from "../../../../proto/gen/conveyor_etl/raft/Refusal.ts";
 import type { Welcome as WireWelcome } from "../../../../proto/gen/conveyor_etl/raft/Welcome.ts";
 import {
+  type ClusterId,
   ConveyorError,
   type ErrorCode,
   type Incarnation,
   messageOf,
   PROTO_DIR,
 } from "../../../base/mod.ts";
-import type { ClusterId } from "../../../base/mod.ts";
 import type { Introduction } from "../transport.ts";
 import {
   type FailureFrame,

@@ -1,5 +1,9 @@
-import { type HelloPurpose, PROTOCOL_VERSION, type Refusal } from "../frames/frame.ts";
-import type { WelcomePurpose } from "../frames/frame.ts";
+import {
+  type HelloPurpose,
+  PROTOCOL_VERSION,
+  type Refusal,
+  type WelcomePurpose,
+} from "../frames/frame.ts";
 import { Connection } from "./connection.ts";
 import { type PortContext, ResettableTimer, type SocketTracker } from "./context.ts";
 import { SendQueue } from "./send_queue.ts";

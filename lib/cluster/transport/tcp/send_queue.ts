@@ -1,5 +1,10 @@
-import type { Millis, TransportLimits } from "../../../base/mod.ts";
-import { concatBytes, NO_BYTES, Queue } from "../../../base/mod.ts";
+import {
+  concatBytes,
+  type Millis,
+  NO_BYTES,
+  Queue,
+  type TransportLimits,
+} from "../../../base/mod.ts";
 import type { Message } from "../../raft/mod.ts";
 import type { FailureFrame, Frame } from "../frames/frame.ts";
 import type { FrameCodec } from "../frames/frame_codec.ts";

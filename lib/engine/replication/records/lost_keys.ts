@@ -1,6 +1,10 @@
 import type { RecordBuffer } from "../../buffer/mod.ts";
-import { internalSourceOf, isInternalSource, publicSourceOf } from "../../../cluster/state/mod.ts";
-import type { ReplicatedState } from "../../../cluster/state/mod.ts";
+import {
+  internalSourceOf,
+  isInternalSource,
+  publicSourceOf,
+  type ReplicatedState,
+} from "../../../cluster/state/mod.ts";
 import type { RecordWriter } from "../../store/record_writer.ts";
 
 /** The idempotency keys of a source whose records have left this node. */
