@@ -54,10 +54,6 @@ function formatSource(source: Source): string {
       return ` (file ${source.name})`;
     case "default":
       return " (default)";
-    default: {
-      const rest: never = source;
-      return rest;
-    }
   }
 }
 

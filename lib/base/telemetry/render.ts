@@ -43,10 +43,6 @@ export function render(event: LogEvent, format: LogFormat, options: RenderOption
       return renderText(event, fields, options);
     case "json":
       return renderJson(event, fields, options);
-    default: {
-      const rest: never = format;
-      return rest;
-    }
   }
 }
 

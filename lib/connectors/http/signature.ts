@@ -67,10 +67,6 @@ export function readClaim({ scheme, header = "" }: SignatureOptions, headers: He
       return readSlack(headers);
     case "standard":
       return readStandard(headers);
-    default: {
-      const rest: never = scheme;
-      return rest;
-    }
   }
 }
 

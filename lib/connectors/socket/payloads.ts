@@ -47,9 +47,5 @@ export function toContent(
       const eventTimeMs = message.time === null ? undefined : Date.parse(message.time);
       return { payload: Buffer.from(JSON.stringify(message)), eventTimeMs };
     }
-    default: {
-      const rest: never = format;
-      return rest;
-    }
   }
 }

@@ -108,9 +108,5 @@ function divisorOf(sourceCount: number, priority: CreditPriority): number {
       return Math.max(1, sourceCount / 2);
     case "critical":
       return 1;
-    default: {
-      const rest: never = priority;
-      return rest;
-    }
   }
 }

@@ -61,10 +61,6 @@ export class ConditionCompiler {
         const matches = this.compile(`${path}.not.condition`, condition.condition, depth + 1);
         return (context) => !matches(context);
       }
-      default: {
-        const rest: never = condition;
-        return rest;
-      }
     }
   }
 

@@ -59,10 +59,6 @@ function createParser(type: ScalarType, notation: Notation): Parser {
       if (!notation.hasCounts) return parse;
       return (json) => json.charCodeAt(0) === QUOTE ? parse(json) : parseInteger(json, 64, true);
     }
-    default: {
-      const rest: never = type;
-      return rest;
-    }
   }
 }
 

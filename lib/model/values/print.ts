@@ -32,9 +32,5 @@ function createPrinter(type: ScalarType, notation: Notation): (value: never) => 
     case "time":
     case "timestamp":
       return timePrinter(type, notation);
-    default: {
-      const rest: never = type;
-      return rest;
-    }
   }
 }

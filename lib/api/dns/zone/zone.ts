@@ -90,10 +90,6 @@ export class Zone {
           : this.#with(type === "SRV" || type === "ANY" ? service.ofType("SRV") : [], random);
         return hostNames.length === 0 ? answer : { ...answer, hostNames };
       }
-      default: {
-        const rest: never = name;
-        return rest;
-      }
     }
   }
 

@@ -114,10 +114,6 @@ function toCondition(condition: Condition): WireCondition {
       return { or: { conditions: condition.conditions.map(toCondition) } };
     case "not":
       return { not: { condition: toCondition(condition.condition) } };
-    default: {
-      const rest: never = condition;
-      return rest;
-    }
   }
 }
 

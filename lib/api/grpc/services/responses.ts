@@ -38,9 +38,5 @@ export function toRouterCommand(command: HeartbeatCommand): RouterCommand {
       const assign = { group_id: groupId, partitions: [...partitions], generation, all: [...all] };
       return { assign };
     }
-    default: {
-      const rest: never = command;
-      return rest;
-    }
   }
 }

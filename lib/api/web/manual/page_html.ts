@@ -61,10 +61,6 @@ class PageRenderer extends Renderer {
         return link(target.url, html);
       case "source":
         return `${html} (<code>${escapeHtml(target.path)}</code> in the repository)`;
-      default: {
-        const rest: never = target;
-        return rest;
-      }
     }
   }
 }

@@ -34,10 +34,6 @@ export function completionScript(shell: Shell, commands: Commands): string {
       return zshScript(table);
     case "fish":
       return fishScript(table);
-    default: {
-      const rest: never = shell;
-      return rest;
-    }
   }
 }
 

@@ -94,9 +94,5 @@ function formatLink(topic: Topic, link: Tokens.Link): string {
     case "picture":
     case "source":
       return `${text} (${target.path} in the repository)`;
-    default: {
-      const rest: never = target;
-      return rest;
-    }
   }
 }

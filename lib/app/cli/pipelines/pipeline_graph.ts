@@ -17,10 +17,6 @@ export function drawGraph(pipelines: readonly PipelineConfig[], format: GraphFor
       return toGraphviz(pipelines);
     case "mermaid":
       return toMermaid(pipelines);
-    default: {
-      const rest: never = format;
-      return rest;
-    }
   }
 }
 

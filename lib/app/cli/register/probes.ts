@@ -40,10 +40,6 @@ export function createProbe(check: Check, readTls: () => ClientTls): Probe {
       return grpcProbe(check, readTls);
     case "url":
       return urlProbe(check.url, readTls);
-    default: {
-      const rest: never = check;
-      return rest;
-    }
   }
 }
 

@@ -135,10 +135,6 @@ export function applyStep(
       const releasing = member.releasing.filter(({ partition }) => !moved.has(partition));
       return { ...member, owned: shareWithTarget(member, owned), releasing };
     }
-    default: {
-      const unknown: never = kind;
-      return unknown;
-    }
   }
 }
 

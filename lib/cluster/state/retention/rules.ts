@@ -121,10 +121,6 @@ function retire(
     }
     case "forget":
       return forget(parts, entry, current);
-    default: {
-      const unknown: never = change;
-      return unknown;
-    }
   }
 }
 

@@ -128,10 +128,6 @@ function toWireFrame(frame: Frame): WireFrame {
       const { reason, message } = frame.refusal;
       return { refusal: { reason: REASON_NUMBERS[reason], message } };
     }
-    default: {
-      const rest: never = frame;
-      return rest;
-    }
   }
 }
 
@@ -185,10 +181,6 @@ function toWireHello({ version, purpose }: HelloFrame): WireHello {
       return { ...head, introduction: toWireIntroduction(purpose.introduction) };
     case undefined:
       return head;
-    default: {
-      const rest: never = purpose;
-      return rest;
-    }
   }
 }
 

@@ -45,9 +45,5 @@ function outcomeOf(address: string, result: DialResult): Introduction | Conveyor
         `cannot reach ${address}: unexpected response to the hello`,
       );
     }
-    default: {
-      const rest: never = result;
-      return rest;
-    }
   }
 }

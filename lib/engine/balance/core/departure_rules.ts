@@ -47,10 +47,6 @@ export function nextDepartureStep(cause: DepartureCause, facts: DepartureFacts):
     case "stop":
       // A restart within the timeout continues a backlog that a sink has begun, and repeats none of it.
       return facts.backlog === "begun" ? "stay" : "leave";
-    default: {
-      const rest: never = cause;
-      return rest;
-    }
   }
 }
 

@@ -38,9 +38,5 @@ export function describeRepeat(reason: RepeatReason, count: number): string {
       return "a batch can arrive a second time: the target has not confirmed a write that it may have stored";
     case "stopped":
       return "a batch can arrive a second time: a stop cancelled its call before the target had answered";
-    default: {
-      const rest: never = reason;
-      return rest;
-    }
   }
 }

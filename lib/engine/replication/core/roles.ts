@@ -78,10 +78,6 @@ export function tasksOf(role: Role | undefined, protection: Protection): Task[] 
       if (role.view.hasRecords) tasks.push("send_records");
       return tasks;
     }
-    default: {
-      const rest: never = role;
-      return rest;
-    }
   }
 }
 

@@ -147,10 +147,6 @@ function formatDiagnosis(diagnosis: Diagnosis): string {
       return `damaged: ${diagnosis.problem}`;
     case "sound":
       return formatFindings(diagnosis.findings);
-    default: {
-      const rest: never = diagnosis;
-      return rest;
-    }
   }
 }
 

@@ -97,9 +97,5 @@ function formatResult(result: Result, dryRun: boolean): string[] {
       ];
     case "failed":
       return [`${name} failed: ${result.error}`];
-    default: {
-      const rest: never = result;
-      return rest;
-    }
   }
 }
