@@ -22,3 +22,9 @@ export interface Timers {
   /** Calls `callback` once the sockets have been read. Timers without it have no sockets to wait for. */
   afterIo?(callback: () => void): void;
 }
+
+/** The clock and the timers of a process, real or simulated. */
+export type Timing = {
+  readonly clock: Clock;
+  readonly timers: Timers;
+};

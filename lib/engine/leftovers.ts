@@ -2,18 +2,10 @@ import { type Cancel, ConveyorError, type Millis } from "../base/mod.ts";
 import { internalSourceOf, publicSourceOf } from "../cluster/state/mod.ts";
 import type { NoteChange } from "../cluster/storage/mod.ts";
 import type { SourceState } from "./buffer/mod.ts";
-import type { NodeParts } from "./node_parts.ts";
-import type { PipelineView } from "./routing/pipeline_view.ts";
-import type { Audiences } from "./store/audiences.ts";
-import type { IdempotencyKeyLog } from "./store/idempotency_key_log.ts";
 import { NOTE_KEYS } from "./store/notes.ts";
-import type { RecordWriter } from "./store/record_writer.ts";
+import type { StoreParts } from "./store_parts.ts";
 
-export type LeftoversOptions = NodeParts & {
-  readonly pipelines: PipelineView;
-  readonly audiences: Audiences;
-  readonly keys: IdempotencyKeyLog;
-  readonly writer: Pick<RecordWriter, "write">;
+export type LeftoversOptions = StoreParts & {
   /** Resolves when the node has recovered its ledgers; with false if it stops before. */
   readonly whenStarted: () => Promise<boolean> | true;
   /** Whether the pipeline still has a runner. */

@@ -1,17 +1,15 @@
 import {
   type Admission,
-  type Clock,
   COPY_LIMITS,
   type FatalError,
   type Millis,
   type NodeId,
-  type Timers,
 } from "../base/mod.ts";
 import { type BufferSettings, type Partition, RecordBuffer, type Slice } from "./buffer/mod.ts";
 import type { ControlPlane } from "../cluster/node/api.ts";
 import { mergeReplays, type ReplicatedState } from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
-import type { Logger } from "../base/telemetry/mod.ts";
+import type { LogEnv } from "../base/telemetry/mod.ts";
 import { Replicator } from "./replication/replicator.ts";
 import { DiskStamps } from "./replication/nodes/disk_stamps.ts";
 import { transferKeys } from "./replication/records/key_transfer.ts";
@@ -24,7 +22,7 @@ import { Departures } from "./ownership/departures.ts";
 import { OwnerLease } from "./ownership/owner_lease.ts";
 import { PartitionControl } from "./ownership/partition_control.ts";
 import { PushRouter } from "./ownership/push_router.ts";
-import type { RemotePush } from "./ownership/remote_push.ts";
+import type { PushTo } from "./ownership/remote_push.ts";
 import { Renumbering } from "./ownership/renumbering.ts";
 import { Leftovers } from "./leftovers.ts";
 import type { NodeParts } from "./node_parts.ts";
@@ -53,8 +51,9 @@ import {
 import { LateWrites } from "./sources/late_writes.ts";
 import { PausedReads } from "./sources/paused_reads.ts";
 import { ReadIntake } from "./sources/read_intake.ts";
+import type { PartitionEvents } from "./store_parts.ts";
 
-export type RecordRouterOptions = {
+export type RecordRouterOptions = LogEnv & {
   readonly settings: BufferSettings;
   readonly admission?: Admission | undefined;
   readonly gauge?: MemoryGauge | undefined;
@@ -71,9 +70,6 @@ export type RecordRouterOptions = {
   readonly plane: ControlPlane;
   /** Not recovered yet. */
   readonly store: RecordStore;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
   /** The store has lost acknowledged records: the node must stop. */
   readonly onFatal: (error: FatalError) => void;
 };
@@ -139,7 +135,10 @@ export class RecordRouter {
     this.repeats = new RepeatReporter(node);
     this.ages = new WaitingAges(node, this.pipelines);
     const writer = this.writer = new RecordWriter({
-      ...{ ...options, ...recovered, repair, unconfirmed },
+      ...options,
+      ...recovered,
+      repair,
+      unconfirmed,
       secure: (run) => buffer.provisional.canStore(run) ? this.lateWrites?.secure(run) : undefined,
       whenStarted: () => this.nodeStart.whenRunning(),
       repairRecords: (positions) => this.copies.recordRepair.repair(positions),
@@ -166,62 +165,49 @@ export class RecordRouter {
       this.lateWrites?.check();
       this.#onCapacityReleased();
     };
-    this.#committer = new OffsetCommitter({
-      ...{ ...options, buffer, writer, onRemoved },
-      positions: this.positions,
-    });
-    const start = this.nodeStart = new NodeStart({
-      ...node,
-      writer,
-      stamps,
-      hasJoined: recovered.hasJoined,
-    });
-    const common = { ...options, ...recovered, repair, writer, start, pipelines: this.pipelines };
-    const onStored = (partition: Partition, pipelineIds: Iterable<string>): void => {
-      pausedReads.recount(partition);
-      this.#listener?.onRecords(partition, pipelineIds);
+    this.#committer = new OffsetCommitter({ ...node, writer, positions, onRemoved });
+    const start = this.nodeStart = new NodeStart({ ...node, ...recovered, writer, stamps });
+    const events: PartitionEvents = {
+      onRecords: (partition, pipelineIds) => {
+        pausedReads.recount(partition);
+        this.#listener?.onRecords(partition, pipelineIds);
+      },
+      onFull: (pipelineIds) => this.#listener?.onFull(pipelineIds),
+      onDeliverable: (partition) => this.#resumePartition(partition),
+      onCommittable: (partition) => this.#committer.add(partition),
+      onHandedOver: (partition) => this.onProgress(partition),
     };
-    const pushTo = (owner: NodeId, push: RemotePush) =>
+    const { pipelines } = this;
+    const common = { ...options, ...recovered, repair, writer, start, pipelines, events };
+    const pushTo: PushTo = (owner, push) =>
       owner === nodeId
         ? this.pushes.acceptForwarded(push)
         : prepareCall(plane, "push", push)(owner);
     const ownerTimeoutMs = this.ownerTimeoutMs = options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs;
     const lease = this.#lease = new OwnerLease({
-      nodeId,
-      plane,
-      timers,
-      clock,
+      ...node,
       ownerTimeoutMs,
       whenStarted: () => start.whenRunning(),
       isNeeded: () => buffer.flow.capacity.used > 0,
       onRenewed: () => this.#resume(),
       onExpired: () => this.#cancelCalls("this node has no contact with a majority"),
     });
-    const copies = this.copies = new Replicator(node, {
-      writer,
-      deadLetterIndex: recovered.deadLetterIndex,
-      start,
+    const copies = this.copies = new Replicator({
+      ...common,
       stamps,
       lease,
-      pipelines: this.pipelines,
       recovered,
       pushTo,
       makesCopies: options.makesCopies ?? true,
       ownerTimeoutMs,
       mayRenumber: (partition): boolean => renumbering.mayStart(partition),
-      onOwned: (partition) => this.#resumePartition(partition),
-      onDisowned: (partition) => onStored(partition, partition.pipelineIds()),
-      onHandedOver: (partition) => this.onProgress(partition),
-      onCopied: (partition) => this.#committer.add(partition),
     });
     const { placement, claims, losses } = copies;
     const intake = this.intake = new Intake({
-      ...{ ...common, onStored, placement },
+      ...common,
+      placement,
       copier: copies.driver,
       lacksHolder: () => copies.holders.problem !== undefined,
-      onFull: (pipelineIds) => this.#listener?.onFull(pipelineIds),
-      onWatermark: (partition) => this.#committer.add(partition),
-      onVouched: (partition) => this.#resumePartition(partition),
     });
     const lateWrites = this.lateWrites = !hasLateWrites ? undefined : new LateWrites({
       ...common,
@@ -233,21 +219,19 @@ export class RecordRouter {
         if (this.reads.isWaiting) this.#onCapacityReleased();
       },
       onChange: (partition, pipelineIds) => {
-        onStored(partition, pipelineIds);
+        events.onRecords(partition, pipelineIds);
         this.onProgress(partition);
       },
     });
     this.reads = new ReadIntake({
       ...common,
+      ...events,
       intake,
       lateWrites,
       memory,
       pausedReads,
-      unstoredSourceBytes: options.unstoredSourceBytes,
       positions,
       lease,
-      onRecords: onStored,
-      onFull: (pipelineIds) => this.#listener?.onFull(pipelineIds),
     });
     this.pushes = new PushRouter({ ...options, intake, claims, losses, lease, placement, pushTo });
     const departures = this.departures = new Departures({
@@ -258,22 +242,25 @@ export class RecordRouter {
       transferKeys: (partitions, heirs) => transferKeys(node, partitions, heirs),
       deliveryOf: (partition) => this.#listener?.deliveryOf(partition) ?? "idle",
       wake: (partition) => {
-        onStored(partition, partition.pipelineIds());
+        events.onRecords(partition, partition.pipelineIds());
         if (partition.departure !== undefined) this.#listener?.onDeparting(partition);
       },
     });
     const renumbering = new Renumbering(departures, copies.driver, timers);
     this.partitions = new PartitionControl({
+      ...common,
       departures,
       copyStore: copies.copyStore,
       placement,
       holders: copies.holders,
-      ...{ ...common, claims, lease, roles: copies.driver },
+      claims,
+      lease,
+      roles: copies.driver,
       storeRead: async () => await lateWrites?.flush(),
       abortCalls: () => this.#cancelCalls("a partition moves to another node"),
     });
     this.deadLetters = new DeadLetterManager({
-      ...{ ...common, onStored },
+      ...common,
       countRecoveries: () => copies.driver.letterChangeCount,
       keepReplayed: (letter) => copies.keepReplayed(letter),
       onDiscarded: (letters) => {

@@ -1,16 +1,14 @@
 import { Semaphore } from "../../base/concurrency.ts";
 import { type Ip, isLoopbackIp, parseIp } from "../../base/config/mod.ts";
-import { type Clock, DNS_LIMITS, equalItems, type Millis, type Timers } from "../../base/mod.ts";
+import { DNS_LIMITS, equalItems, type Millis, type Timing } from "../../base/mod.ts";
 import type { Service } from "../../cluster/state/mod.ts";
 import { type HostAddresses, hostOf } from "./zone/mod.ts";
 
-export type HostNamesOptions = {
+export type HostNamesOptions = Timing & {
   /** The resolver of the machine. Its errors have the codes of `node:dns`. */
   readonly lookUp: (name: string) => Promise<readonly string[]>;
   /** Whether clients are on this machine. Many machines resolve their own name to loopback. */
   readonly keepsLoopback: boolean;
-  readonly clock: Clock;
-  readonly timers: Timers;
 };
 
 type Entry = {

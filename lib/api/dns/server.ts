@@ -1,9 +1,9 @@
 import type { Socket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { type Address, type DnsConfig, isLoopbackIp } from "../../base/config/mod.ts";
-import { type Clock, ConveyorError, messageOf, type Rng, type Timers } from "../../base/mod.ts";
+import { ConveyorError, messageOf } from "../../base/mod.ts";
 import type { PortShare } from "../../base/ports/mod.ts";
-import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
+import { type Env, rateLimited } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/mod.ts";
 import { HostNames } from "./host_names.ts";
 import { ReadBatcher } from "./read_batcher.ts";
@@ -18,16 +18,12 @@ const LOG_INTERVAL_MS = 60_000;
 /** With port 0, the free TCP port can be in use for UDP. */
 const BIND_ATTEMPTS = 10;
 
-export type DnsServerOptions = {
+export type DnsServerOptions = Env & {
   readonly config: DnsConfig;
   readonly plane: Pick<ControlPlane, "read" | "watchServices" | "localState">;
   readonly electionTimeoutMs: number;
   readonly hasLeader: () => boolean;
   readonly portShare: PortShare;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly rng: Rng;
-  readonly logger: Logger;
 };
 
 export type DnsServer = {

@@ -5,7 +5,6 @@ import {
   type Admission,
   ADMIT_ALL,
   type Cancel,
-  type Clock,
   ConveyorError,
   GRPC_LIMITS,
   type Millis,
@@ -15,7 +14,7 @@ import {
 import type { PushRouter } from "../../engine/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { BackupFiles } from "../../cluster/storage/mod.ts";
-import { type Logger, rateLimited, type Tracing } from "../../base/telemetry/mod.ts";
+import { type LogEnv, rateLimited, type Tracing } from "../../base/telemetry/mod.ts";
 import type { GrpcAccess } from "./access/grpc_access.ts";
 import type { OffsetChanges } from "./checkpoints/checkpoint_service.ts";
 import type { DeadRecordAccess } from "./records/dead_records.ts";
@@ -58,7 +57,7 @@ export type GrpcSettings = {
   readonly sidecarHeartbeatIntervalMs?: Millis;
 };
 
-export type GrpcServerOptions = {
+export type GrpcServerOptions = LogEnv & {
   /** `host:port`; port 0 selects a free one. */
   readonly listenAddr: string;
   readonly portShare?: PortShare;
@@ -69,9 +68,6 @@ export type GrpcServerOptions = {
   readonly version: string;
   readonly plane: ControlPlane;
   readonly intake: PushRouter;
-  readonly logger: Logger;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly observer?: CallObserver;
   /** For grpc.health.v1. Without it, the cluster always has a leader. */
   readonly hasLeader?: () => boolean;

@@ -1,5 +1,5 @@
 import { Histogram, Registry } from "prom-client";
-import type { Clock, Millis, NodeId, Timers } from "../../base/mod.ts";
+import type { Millis, NodeId, Timing } from "../../base/mod.ts";
 import type { NodeStats } from "../../cluster/node/mod.ts";
 import { addBalanceMetrics, type BalanceSource } from "./balance_metrics.ts";
 import { addCertificateMetrics, type CertificateExpiries } from "./certificate_metrics.ts";
@@ -14,10 +14,8 @@ import { addRecordMetrics, type RecordSource } from "./record_metrics.ts";
 import { addResourceMetrics, type Resources } from "./resource_metrics.ts";
 import { addStateMetrics } from "./state_metrics.ts";
 
-export type MetricsOptions = {
+export type MetricsOptions = Timing & {
   readonly build: BuildInfo;
-  readonly clock: Clock;
-  readonly timers: Timers;
 };
 
 /** Sources are attached while the node starts. */

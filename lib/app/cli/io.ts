@@ -1,8 +1,8 @@
-import type { Clock, Timers } from "../../base/mod.ts";
+import type { Timing } from "../../base/mod.ts";
 import type { Connection } from "./connection.ts";
 
 /** Environment of a command, which tests replace. */
-export type Io = {
+export type Io = Timing & {
   /** Writes to stdout. */
   readonly out: (text: string) => void;
   /** Writes data to stdout. Unlike `out`, it fails if a part is lost. */
@@ -12,8 +12,6 @@ export type Io = {
   readonly env: Readonly<Record<string, string>>;
   /** Returns undefined if the file does not exist; throws if it cannot be read. */
   readonly readFile: (path: string) => string | undefined;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** Whether stdout is a terminal. */
   readonly isTerminal: boolean;
   readonly version: VersionInfo;

@@ -1,11 +1,9 @@
 import {
-  type Clock,
   ConveyorError,
   createProblem,
   messageOf,
   type Millis,
   type Problem,
-  type Timers,
 } from "../../base/mod.ts";
 import {
   type CompiledPipeline,
@@ -25,15 +23,12 @@ import {
   validateNode,
   validatePushPaths,
 } from "../../engine/catalog/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
+import type { LogEnv } from "../../base/telemetry/mod.ts";
 import { type SettledFile, SettledFiles } from "./settled_files.ts";
 
-export type PipelineFilesOptions = {
+export type PipelineFilesOptions = LogEnv & {
   readonly dir: string;
   readonly plane: ControlPlane;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 const POLL_INTERVAL_MS: Millis = 1_000;

@@ -1,15 +1,12 @@
 import { join } from "../paths/mod.ts";
-import { AUDIT_LIMITS, type Clock, concatBytes, type Timers } from "../mod.ts";
-import { LineBuffer, type Logger } from "../telemetry/mod.ts";
+import { AUDIT_LIMITS, concatBytes } from "../mod.ts";
+import { LineBuffer, type LogEnv } from "../telemetry/mod.ts";
 import { type AuditEvent, type AuditRecorder, isRefusal } from "./event.ts";
 import { RefusalWindow } from "./refusal_window.ts";
 
-export type AuditLogOptions = {
+export type AuditLogOptions = LogEnv & {
   /** Created if necessary. */
   readonly dir: string;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 const OPEN_OPTIONS: Deno.OpenOptions = { append: true, create: true, mode: 0o600 };

@@ -1,6 +1,6 @@
 import type { Server } from "node:net";
-import { type Cancel, type Clock, PORT_LIMITS, type Timers } from "../mod.ts";
-import { type Logger, rateLimited } from "../telemetry/mod.ts";
+import { type Cancel, PORT_LIMITS } from "../mod.ts";
+import { type LogEnv, type Logger, rateLimited } from "../telemetry/mod.ts";
 import { allowedBacklog, allowedConnections } from "./shares.ts";
 import { SupervisedPort } from "./supervised_port.ts";
 
@@ -28,12 +28,9 @@ export type PortShare = {
   mustShed(): boolean;
 };
 
-export type PortsOptions = {
+export type PortsOptions = LogEnv & {
   /** Infinity if the process has no limit, or does not know it. */
   readonly descriptorLimit: number;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 export class Ports {

@@ -1,4 +1,5 @@
 /** telemetry: structured logs, one line per event in text or JSON, and OpenTelemetry traces. */
+export type { Env, LogEnv } from "./env.ts";
 export { LineBuffer } from "./line_buffer.ts";
 export { createLogger, type Logger, silentLogger } from "./logger.ts";
 export { rateLimited } from "./rate_limited.ts";

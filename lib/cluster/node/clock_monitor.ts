@@ -1,15 +1,12 @@
 import {
   type Cancel,
-  type Clock,
   type Millis,
   type NodeId,
   RETENTION_LIMITS,
-  type Timers,
+  type Timing,
 } from "../../base/mod.ts";
 
-export type ClockMonitorOptions = {
-  readonly clock: Clock;
-  readonly timers: Timers;
+export type ClockMonitorOptions = Timing & {
   /** The other members. */
   readonly peers: () => readonly NodeId[];
   readonly askClock: (peer: NodeId) => Promise<Millis | undefined>;

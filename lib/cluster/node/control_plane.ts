@@ -1,10 +1,9 @@
 import {
-  type Clock,
   ConveyorError,
   type Millis,
   type NodeId,
   type Revision,
-  type Timers,
+  type Timing,
   WAIT_LIMITS,
 } from "../../base/mod.ts";
 import { waitFor } from "../../base/wait.ts";
@@ -72,7 +71,7 @@ import type { Watches } from "./watches/watches.ts";
 
 const NO_MEMBERS: readonly Member[] = [];
 
-export type ControlPlaneOptions = {
+export type ControlPlaneOptions = Timing & {
   readonly core: RaftCore;
   readonly identity: Identity;
   readonly applier: Applier;
@@ -90,8 +89,6 @@ export type ControlPlaneOptions = {
   readonly stateListeners: Set<() => void>;
   readonly ownerTimeoutMs: Millis;
   readonly peerHealth: PeerHealth;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** Estimated memory size of the replicated state. */
   readonly stateBytes: () => number;
   readonly maxStateBytes: number;

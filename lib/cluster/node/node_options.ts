@@ -1,4 +1,4 @@
-import type { Clock, FatalError, Millis, NodeLimits, Rng, Timers } from "../../base/mod.ts";
+import type { FatalError, Millis, NodeLimits, Rng, Timing } from "../../base/mod.ts";
 import type { IdentityStore, LogStore, SnapshotStore } from "../storage/mod.ts";
 import type { Tracing } from "../../base/telemetry/mod.ts";
 import type { RaftPort } from "../transport/mod.ts";
@@ -14,7 +14,7 @@ export type ClusterSettings = {
   readonly snapshotInterval: number;
 };
 
-export type NodeOptions = {
+export type NodeOptions = Timing & {
   readonly stores: {
     readonly identity: IdentityStore;
     readonly log: LogStore;
@@ -28,8 +28,6 @@ export type NodeOptions = {
   /** For a data directory that was restored from a backup. */
   readonly backup?: ClusterBackup | undefined;
   readonly settings: ClusterSettings;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly rng: Rng;
   readonly logger: NodeLogger;
   /** The node has failed. The caller has to end the process. */

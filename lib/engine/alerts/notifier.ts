@@ -1,14 +1,12 @@
 import {
   ALERT_LIMITS,
-  type Clock,
   ConveyorError,
   messageOf,
   type Millis,
   type NodeId,
   type Problem,
-  type Timers,
 } from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
+import type { LogEnv } from "../../base/telemetry/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { Config } from "../../base/config/mod.ts";
@@ -21,11 +19,8 @@ import { type CallContext, callReceiver } from "./call_receiver.ts";
 import { FailedCalls } from "./failed_calls.ts";
 import { isEndUnproven } from "./unproven_ends.ts";
 
-export type NotifierOptions = Config["alerts"] & Pick<CallContext, "fetch"> & {
+export type NotifierOptions = LogEnv & Config["alerts"] & Pick<CallContext, "fetch"> & {
   readonly nodeId: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 /** What a node has once it is a member of a cluster. */

@@ -1,10 +1,4 @@
-import {
-  type Clock,
-  ConveyorError,
-  type Millis,
-  type NodeId,
-  type Timers,
-} from "../../base/mod.ts";
+import { ConveyorError, type Millis, type NodeId, type Timing } from "../../base/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { Balancer } from "../balance/balancer.ts";
@@ -23,7 +17,7 @@ import type { NodeCopies, PipelineProgress } from "./pipeline_progress.ts";
 import { summarize } from "./pipeline_summary.ts";
 import { findCopiedSources } from "./stranded_partitions.ts";
 
-export type MemberRequestOptions = {
+export type MemberRequestOptions = Timing & {
   readonly plane: ControlPlane;
   readonly nodeId: NodeId;
   readonly records: RecordRouter;
@@ -35,8 +29,6 @@ export type MemberRequestOptions = {
   readonly findOldestUnfinished?: () => ReadonlyMap<string, Millis>;
   readonly history?: Pick<HistoryRecorder, "read" | "adopt">;
   readonly manifestFileOf?: (pipelineId: string) => string | undefined;
-  readonly clock: Clock;
-  readonly timers: Timers;
 };
 
 /** Answers requests about the records of this node. */

@@ -1,7 +1,6 @@
-import { type Clock, ConveyorError, DELIVERY_LIMITS } from "../../base/mod.ts";
+import { ConveyorError, DELIVERY_LIMITS } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
-import { type Partition, RecordRun, STATUS } from "../buffer/mod.ts";
+import { RecordRun, STATUS } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type ReplayPlace } from "../../model/pipeline/mod.ts";
 import { findReplayHazard, localSteps } from "../catalog/mod.ts";
 import type { FinishedReplays } from "../../cluster/state/mod.ts";
@@ -9,16 +8,12 @@ import type {
   DeadLetterKey,
   ItemPosition,
   NewDeadLetter,
-  RecordStore,
   RecordWrite,
   StoredDeadLetter,
 } from "../../cluster/storage/mod.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
 import { encodeItemHead } from "../store/item_head.ts";
-import type { Audiences } from "../store/audiences.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import { entryStagesFor } from "../routing/source_route.ts";
-import type { RecordWriter } from "../store/record_writer.ts";
 import { encodeRecordId } from "../../model/record/mod.ts";
 import {
   type DeadLetterFilter,
@@ -31,6 +26,7 @@ import { LetterLookup, type LetterLookupOptions } from "./letter_lookup.ts";
 import { ReasonCounter } from "./reason_counter.ts";
 import type { RecordSelection } from "./record_selection.ts";
 import { UncommittedLetters, type UncommittedLettersOptions } from "./uncommitted_letters.ts";
+import type { StoreParts } from "../store_parts.ts";
 
 export type { DeadLetterFilter, DeadLetterPage } from "./dead_letter_reader.ts";
 
@@ -65,19 +61,16 @@ export type DeadLetterChange = {
   readonly next?: Pick<DeadLetterRange, "after" | "end"> | undefined;
 };
 
-export type DeadLetterManagerOptions = UncommittedLettersOptions & LetterLookupOptions & {
-  readonly store: RecordStore;
-  readonly writer: RecordWriter;
-  readonly audiences: Audiences;
-  readonly pipelines: PipelineView;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  /** What the store keeps of a dead letter during its replay, for other nodes to copy. */
-  readonly keepReplayed: (letter: NewDeadLetter) => NewDeadLetter[];
-  /** These dead letters have left the disk for good. */
-  readonly onDiscarded: (letters: readonly FinishedReplays[]) => void;
-  readonly onStored: (partition: Partition, pipelineIds: Iterable<string>) => void;
-};
+export type DeadLetterManagerOptions =
+  & StoreParts
+  & UncommittedLettersOptions
+  & LetterLookupOptions
+  & {
+    /** What the store keeps of a dead letter during its replay, for other nodes to copy. */
+    readonly keepReplayed: (letter: NewDeadLetter) => NewDeadLetter[];
+    /** These dead letters have left the disk for good. */
+    readonly onDiscarded: (letters: readonly FinishedReplays[]) => void;
+  };
 
 /** A dead letter, and the record to go on with. */
 type SelectedLetter = { readonly deadLetter: StoredDeadLetter; readonly record: Uint8Array };
@@ -304,7 +297,7 @@ export class DeadLetterManager extends DeadLetterReader {
 
   /** One write adds the records and deletes the dead letters. Returns how many there was room for. */
   async #requeue(letters: readonly SelectedLetter[], filter: DeadLetterFilter): Promise<number> {
-    const { buffer, audiences, clock, onStored, keepReplayed } = this.#options;
+    const { buffer, audiences, clock, events, keepReplayed } = this.#options;
     const starts = letters.map(({ deadLetter }) => {
       const stageId = deadLetter.stageId || this.#findSourceStage(deadLetter);
       return { stageId, place: this.#checkStage({ ...deadLetter, stageId }, filter) };
@@ -342,7 +335,7 @@ export class DeadLetterManager extends DeadLetterReader {
     definitions.markStored();
     for (const [i, { run, partition, pipelineId }] of requeued.entries()) {
       run.markStored(positions.slice(i, i + 1), clock.monotonic());
-      onStored(partition, [pipelineId]);
+      events.onRecords(partition, [pipelineId]);
     }
     return requeued.length;
   }

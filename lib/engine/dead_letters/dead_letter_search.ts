@@ -1,10 +1,4 @@
-import {
-  type Clock,
-  DELIVERY_LIMITS,
-  type NodeId,
-  SEARCH_LIMITS,
-  type Timers,
-} from "../../base/mod.ts";
+import { DELIVERY_LIMITS, type NodeId, SEARCH_LIMITS, type Timing } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import type { DeadLetterKey, StoredDeadLetter } from "../../cluster/storage/mod.ts";
@@ -38,13 +32,11 @@ export type SearchResult = {
   readonly next?: Pick<DeadLetterRange, "after" | "end"> | undefined;
 };
 
-export type DeadLetterSearchOptions = {
+export type DeadLetterSearchOptions = Timing & {
   readonly nodeId: NodeId;
   readonly deadLetters: Pick<DeadLetterManager, "read" | "nextPosition" | "replay" | "discard">;
   /** Changes while the node delivers records. */
   readonly countFinished: () => number;
-  readonly clock: Clock;
-  readonly timers: Timers;
 };
 
 const READ_SIZE = { limit: SEARCH_LIMITS.readRecords, maxBytes: SEARCH_LIMITS.readBytes };

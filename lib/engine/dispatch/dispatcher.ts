@@ -1,21 +1,18 @@
 import { BacklogProblems } from "./backlog_problems.ts";
 import {
   type Cancel,
-  type Clock,
   ConveyorError,
   DELIVERY_LIMITS,
   type DeliveryLimits,
   type Millis,
   type NodeId,
-  type Rng,
-  type Timers,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import type { Deferral } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
+import { type Env, rateLimited } from "../../base/telemetry/mod.ts";
 import type { NodeKeys } from "../keys/node_keys.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { EvaluationBudget } from "../routing/evaluation_budget.ts";
@@ -38,14 +35,10 @@ import {
 import { hasLocalDlq } from "./plan.ts";
 import { getOwnedPartitions, type PausePipeline, publicSourceOf } from "../../cluster/state/mod.ts";
 
-export type DispatcherOptions = {
+export type DispatcherOptions = Env & {
   readonly records: RecordRouter;
   readonly plane: ControlPlane;
   readonly nodeId: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly rng: Rng;
-  readonly logger: Logger;
   readonly stepAccess: StepAccess;
   /** A job keeps the keys of `dedupe` itself. */
   readonly keys?: NodeKeys | undefined;

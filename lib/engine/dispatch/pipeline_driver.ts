@@ -1,11 +1,4 @@
-import {
-  type Clock,
-  type DeliveryLimits,
-  Queue,
-  type Rng,
-  type Timers,
-  TransientMap,
-} from "../../base/mod.ts";
+import { type DeliveryLimits, Queue, type Rng, type Timing, TransientMap } from "../../base/mod.ts";
 import {
   type BatchResult,
   type BatchSize,
@@ -79,10 +72,8 @@ export interface PipelinePorts {
 
 export type PipelineVersion = { readonly plan: Plan; readonly router: BatchRouter };
 
-export type PipelineDriverOptions = {
+export type PipelineDriverOptions = Timing & {
   readonly pipelineId: string;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly rng: Rng;
   readonly limits: DeliveryLimits;
 };

@@ -1,24 +1,16 @@
-import {
-  type Cancel,
-  type Clock,
-  HISTORY_LIMITS,
-  type Millis,
-  type Timers,
-} from "../../base/mod.ts";
+import { type Cancel, HISTORY_LIMITS, type Millis, type Timing } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { History, Reading } from "./history.ts";
 import type { HistoryFiles } from "./history_files.ts";
 import type { PipelineHistory } from "./pipeline_history.ts";
 
-export type HistoryRecorderOptions = {
+export type HistoryRecorderOptions = Timing & {
   readonly history: History;
   readonly files: HistoryFiles;
   readonly plane: Pick<ControlPlane, "localState" | "watchState">;
   /** By pipeline. */
   readonly takeReadings: () => ReadonlyMap<string, Reading>;
-  readonly clock: Clock;
-  readonly timers: Timers;
 };
 
 /** Samples the pipelines of a node, and saves their history. */

@@ -1,29 +1,10 @@
-import {
-  type Cancel,
-  type Clock,
-  ConveyorError,
-  type Millis,
-  RECORD_LIMITS,
-  type Timers,
-} from "../../base/mod.ts";
+import { type Cancel, ConveyorError, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { sleep, unlessAborted, yieldToIo } from "../../base/wait.ts";
-import type {
-  Backpressure,
-  CreditPriority,
-  Partition,
-  RecordBuffer,
-  RecordRun,
-} from "../buffer/mod.ts";
+import type { Backpressure, CreditPriority, Partition, RecordRun } from "../buffer/mod.ts";
 import type { Holder } from "../replication/core/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
 import { publicSourceOf } from "../../cluster/state/mod.ts";
-import type { DiskUse, NoteChange, RecordStore } from "../../cluster/storage/mod.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
-import type { Audiences } from "../store/audiences.ts";
-import type { IdempotencyKeyLog } from "../store/idempotency_key_log.ts";
+import type { DiskUse, NoteChange } from "../../cluster/storage/mod.ts";
 import { encodeWatermarks, NOTE_KEYS } from "../store/notes.ts";
-import type { RecordWriter } from "../store/record_writer.ts";
-import type { StoreRepair } from "../store/store_repair.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
 import { KeyExpiry } from "./key_expiry.ts";
 import { PostLines } from "./post_line.ts";
@@ -35,6 +16,7 @@ import {
   type SourcePipelines,
 } from "./push_admitter.ts";
 import { findStep, readsQueue } from "../catalog/mod.ts";
+import type { StoreParts } from "../store_parts.ts";
 
 /** Where records come from that another node, or this one, has had before. They may use a part of the reserve. */
 export type HandedOver = {
@@ -59,29 +41,11 @@ export interface Copier {
   whenCopied(partitions: Iterable<Partition>, onSlow: () => void): Promise<boolean> | true;
 }
 
-export type IntakeOptions = {
-  readonly buffer: RecordBuffer;
-  readonly store: RecordStore;
-  readonly plane: ControlPlane;
-  readonly pipelines: PipelineView;
-  readonly audiences: Audiences;
-  readonly keys: IdempotencyKeyLog;
-  readonly writer: RecordWriter;
-  readonly repair: StoreRepair;
-  readonly clock: Clock;
-  readonly timers: Timers;
+export type IntakeOptions = StoreParts & {
   readonly placement: Placement;
   readonly copier: Copier;
   /** Whether no node takes copies now. */
   readonly lacksHolder: () => boolean;
-  /** Called when a partition has new records. */
-  readonly onStored: (partition: Partition, pipelineIds: Iterable<string>) => void;
-  /** Called when a partition has a new watermark. */
-  readonly onWatermark: (partition: Partition) => void;
-  /** Called when a push has to wait because these pipelines, or the node, are full. */
-  readonly onFull: (pipelineIds: Iterable<string>) => void;
-  /** Called when more of its records can be delivered. */
-  readonly onVouched: (partition: Partition) => void;
 };
 
 export type PushOptions = HandedOver & {
@@ -195,7 +159,7 @@ export class Intake {
       if (write === undefined) continue;
       const isFull = !push.isComplete && !write.isFenced;
       this.#watchLines();
-      if (isFull) this.options.onFull(new Set([...pipelines.values()].flat()));
+      if (isFull) this.options.events.onFull(new Set([...pipelines.values()].flat()));
       if (!isFull || !canWait) {
         for (const { result, count } of push.results.flat()) this.#counts[result.status] += count;
         return push;
@@ -243,7 +207,7 @@ export class Intake {
   /** The number of records that these pipelines can take now. If that is 0, it asks them for room. */
   findRoom(pipelineIds: readonly string[]): number {
     const room = this.options.buffer.freeCapacity(pipelineIds);
-    if (room === 0) this.options.onFull(pipelineIds);
+    if (room === 0) this.options.events.onFull(pipelineIds);
     return room;
   }
 
@@ -260,7 +224,7 @@ export class Intake {
     const partition = this.options.buffer.findPartition(sourceId, number);
     if (partition === undefined || !partition.hasEarlierOwners) return;
     partition.vouch(offset, sequence);
-    this.options.onVouched(partition);
+    this.options.events.onDeliverable(partition);
   }
 
   /** Records have left the buffer: resumes pushes that wait for capacity. */
@@ -374,10 +338,10 @@ export class Intake {
 
   /** A pipeline with `exactlyOnce` takes records only now. */
   #onCopied({ runs }: PendingWrite): void {
-    const { pipelines, onStored } = this.options;
+    const { pipelines, events } = this.options;
     for (const { partition, run: { audience } } of runs) {
       const ids = audience.pipelineIds.filter((id) => pipelines.get(id)?.hasExactlyOnce);
-      if (ids.length > 0) onStored(partition, ids);
+      if (ids.length > 0) events.onRecords(partition, ids);
     }
   }
 
@@ -396,7 +360,7 @@ export class Intake {
   }
 
   async #write(pending: PendingWrite, handedOver: HandedOver | undefined): Promise<void> {
-    const { buffer, keys, audiences, writer, clock, onStored, onWatermark } = this.options;
+    const { buffer, keys, audiences, writer, clock, events } = this.options;
     const { runs, recordCounts, watermarks } = pending;
     const definitions = audiences.unstoredDefinitions();
     const keyNotes = keys.notesFor(pending.keys);
@@ -416,9 +380,9 @@ export class Intake {
       this.options.copier.add(partition, run, { ...handedOver, needsAck: !handedOver });
     }
     for (const [sourceId, count] of recordCounts) buffer.flow.credits.spend(sourceId, count);
-    for (const { partition, run } of runs) onStored(partition, run.audience.pipelineIds);
+    for (const { partition, run } of runs) events.onRecords(partition, run.audience.pipelineIds);
     for (const { sourceId, partition } of watermarks) {
-      onWatermark(buffer.source(sourceId).partition(partition));
+      events.onCommittable(buffer.source(sourceId).partition(partition));
     }
   }
 

@@ -1,16 +1,8 @@
 /** Stores the keys of all `dedupe` stages of a node, and sends its files to the other nodes. */
 import { hash } from "node:crypto";
 import { Semaphore } from "../../base/concurrency.ts";
-import {
-  type Cancel,
-  type Clock,
-  messageOf,
-  MIB,
-  type Millis,
-  type NodeId,
-  type Timers,
-} from "../../base/mod.ts";
-import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
+import { type Cancel, messageOf, MIB, type Millis, type NodeId } from "../../base/mod.ts";
+import { type LogEnv, type Logger, rateLimited } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { KeyLimits, SharedKeys } from "../../steps/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
@@ -20,15 +12,12 @@ import { type KeyFile, type KeyFiles, parseName } from "./key_files.ts";
 import type { OpenBatches } from "./open_batches.ts";
 import { StageKeys } from "./stage_keys.ts";
 
-export type NodeKeysOptions = {
+export type NodeKeysOptions = LogEnv & {
   readonly files: KeyFiles;
   readonly plane: Pick<ControlPlane, "localState" | "localMembers" | "callMember">;
   readonly nodeId: NodeId;
   /** A restored cluster repeats revisions. */
   readonly clusterId: string;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 /** What another node is known to have: the size of each file. */

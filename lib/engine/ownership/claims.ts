@@ -8,9 +8,8 @@ import {
   type PartitionId,
   publicSourceOf,
 } from "../../cluster/state/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
 import { partitionKey, PartitionQueue } from "./partition_queue.ts";
+import type { StoreParts } from "../store_parts.ts";
 
 /** What this node does with each partition. */
 export interface Roles {
@@ -22,8 +21,7 @@ export interface Roles {
   whileFenced(partitions: readonly PartitionEpoch[], propose: () => Promise<void>): Promise<void>;
 }
 
-export type ClaimsOptions = NodeParts & {
-  readonly pipelines: PipelineView;
+export type ClaimsOptions = StoreParts & {
   /** Until it runs, the node claims no partition. */
   readonly start: { readonly isRunning: boolean };
   /** Whether the records of a source are to be copied. */

@@ -3,23 +3,19 @@ import type { Partition, RunPart } from "../buffer/mod.ts";
 import { committedOffsetsOf, getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { ResultRange } from "../intake/push.ts";
 import type { Placement } from "../intake/push_admitter.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { RecordWriter } from "../store/record_writer.ts";
 import type { Claims } from "./claims.ts";
 import { HandOverSender } from "./hand_over_sender.ts";
-import type { RemotePush, RemotePushResult } from "./remote_push.ts";
+import type { PushTo } from "./remote_push.ts";
+import type { StoreParts } from "../store_parts.ts";
 
-export type HandOverOptions = NodeParts & {
-  readonly writer: RecordWriter;
+export type HandOverOptions = StoreParts & {
   readonly claims: Claims;
-  readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
+  readonly pushTo: PushTo;
   readonly placement: Pick<Placement, "sourceOfUnnumbered">;
   readonly comparisons: {
     /** Whether the owner has these records and a copy of them. False if they are too small to ask. */
     isCopiedBy(owner: NodeId, partition: Partition, parts: readonly RunPart[]): Promise<boolean>;
   };
-  /** The records of the partition have left this node. */
-  readonly onHandedOver: (partition: Partition) => void;
 };
 
 /** Handed over in parallel, so that they share pushes and writes. */
@@ -44,14 +40,14 @@ export class HandOver {
 
   /** Sends what the owners take now. Fails only in the end, so that no partition holds up the others. */
   async send(ids: readonly PartitionId[]): Promise<void> {
-    const { buffer, onHandedOver } = this.options;
+    const { buffer, events } = this.options;
     const errors: unknown[] = [];
     const partitions = ids.flatMap((id) => buffer.findPartition(id.sourceId, id.partition) ?? []);
     while (partitions.length > 0) {
       await Promise.all(
         partitions.splice(0, CONCURRENT_PARTITIONS).map((partition) =>
           this.#send(partition).then(
-            (isDone) => isDone && onHandedOver(partition),
+            (isDone) => isDone && events.onHandedOver(partition),
             (error: unknown) => errors.push(error),
           )
         ),
@@ -134,7 +130,7 @@ export class HandOver {
     if (watermark === undefined) return true;
     if (owner === undefined) {
       // No node can take it, so this one reports it.
-      this.options.onHandedOver(partition);
+      this.options.events.onHandedOver(partition);
       return false;
     }
     await this.#sender.send({ owner, watermark: { sourceId, partition: number, ...watermark } });

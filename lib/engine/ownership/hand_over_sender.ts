@@ -4,11 +4,11 @@ import { ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { ResultRange } from "../intake/push.ts";
 import { positionsOf, type RecordWriter } from "../store/record_writer.ts";
 import { type BatchWatermark, encodeWatermark } from "../wire/record_batch.ts";
-import type { RemotePush, RemotePushResult } from "./remote_push.ts";
+import type { PushTo } from "./remote_push.ts";
 
 export type HandOverSenderOptions = {
   readonly writer: Pick<RecordWriter, "read">;
-  readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
+  readonly pushTo: PushTo;
 };
 
 /** What the owner of a partition gets next. */

@@ -1,13 +1,11 @@
-import type { Clock, Millis, NodeId, Timers } from "../../base/mod.ts";
+import type { Millis, NodeId, Timing } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { ControlPlane, OwnerConfirmation } from "../../cluster/node/api.ts";
 import { SoleVoterConfirmation } from "./sole_voter_confirmation.ts";
 
-export type OwnerLeaseOptions = {
+export type OwnerLeaseOptions = Timing & {
   readonly nodeId: NodeId;
   readonly plane: Pick<ControlPlane, "confirmOwner" | "localMembers">;
-  readonly timers: Timers;
-  readonly clock: Clock;
   readonly ownerTimeoutMs: Millis;
   /** Resolves when the node may work with records; with false if it stops before. */
   readonly whenStarted?: () => Promise<boolean> | true;

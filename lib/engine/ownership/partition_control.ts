@@ -12,14 +12,12 @@ import {
   publicSourceOf,
   type SourcePosition,
 } from "../../cluster/state/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { Claims, Roles } from "./claims.ts";
 import type { Departures } from "./departures.ts";
 import type { OwnerLease } from "./owner_lease.ts";
+import type { StoreParts } from "../store_parts.ts";
 
-export type PartitionControlOptions = NodeParts & {
-  readonly pipelines: PipelineView;
+export type PartitionControlOptions = StoreParts & {
   readonly claims: Claims;
   readonly roles: Roles;
   readonly departures: Departures;

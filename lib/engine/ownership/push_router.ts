@@ -1,14 +1,13 @@
 import { distinctPlaces } from "./distinct_places.ts";
 import {
   type Admission,
-  type Clock,
   ConveyorError,
   type ErrorCode,
   type Millis,
   type NodeId,
   type Revision,
   STATE_SIZES,
-  type Timers,
+  type Timing,
 } from "../../base/mod.ts";
 import { sleep, unlessAborted } from "../../base/wait.ts";
 import { type Backpressure, type CreditPriority } from "../buffer/mod.ts";
@@ -31,9 +30,9 @@ import type { Losses } from "./losses.ts";
 import type { OwnerLease } from "./owner_lease.ts";
 import { idOf, partitionKey } from "./partition_queue.ts";
 import { RemoteGrants } from "./remote_grants.ts";
-import type { RemotePush, RemotePushResult } from "./remote_push.ts";
+import type { PushTo, RemotePush, RemotePushResult } from "./remote_push.ts";
 
-export type PushRouterOptions = {
+export type PushRouterOptions = Timing & {
   readonly nodeId: NodeId;
   readonly plane: Pick<ControlPlane, "read" | "localState" | "checkRoom">;
   readonly intake: Intake;
@@ -42,10 +41,7 @@ export type PushRouterOptions = {
   readonly losses: Losses;
   readonly placement: Pick<Placement, "sourceOfUnnumbered">;
   readonly lease: OwnerLease;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  /** Pushes records to their owner. */
-  readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
+  readonly pushTo: PushTo;
 };
 
 /** Pause before records are offered again to an owner that could not take them. */

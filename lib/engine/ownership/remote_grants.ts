@@ -1,11 +1,11 @@
 import { type Clock, ConveyorError, type Millis, NO_BYTES, type NodeId } from "../../base/mod.ts";
 import { CREDIT_TTL_MS } from "../buffer/mod.ts";
 import type { CreditGrant } from "../intake/intake.ts";
-import type { RemotePush, RemotePushResult } from "./remote_push.ts";
+import type { PushTo, RemotePushResult } from "./remote_push.ts";
 
 export type RemoteGrantsOptions = {
   readonly clock: Clock;
-  readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
+  readonly pushTo: PushTo;
 };
 
 type RemoteGrant = Pick<CreditGrant, "credits" | "backpressure"> & {

@@ -1,5 +1,5 @@
 /** Records that one node forwards to another, and the response. */
-import { NO_BYTES, type Revision } from "../../base/mod.ts";
+import { NO_BYTES, type NodeId, type Revision } from "../../base/mod.ts";
 import type { Backpressure } from "../buffer/mod.ts";
 import type { HandedOver } from "../intake/intake.ts";
 import type { ResultRange } from "../intake/push.ts";
@@ -58,3 +58,6 @@ export const PUSH_RESULT: c.Codec<RemotePushResult> = c.converted(
   (result) => ({ ...result, resumed: encodeResumed(result.resumed) }),
   (sent) => ({ ...sent, resumed: decodeResumed(sent.resumed) }),
 );
+
+/** Pushes records to their owner, which can be this node. */
+export type PushTo = (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;

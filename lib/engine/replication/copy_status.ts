@@ -1,22 +1,12 @@
-import type { NodeId } from "../../base/mod.ts";
-import type { RecordBuffer, RunPart, SourceState } from "../buffer/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import type { RunPart, SourceState } from "../buffer/mod.ts";
 import { isOnTwoDisks, publicSourceOf } from "../../cluster/state/mod.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
-import type { Holders } from "./nodes/holders.ts";
 import type { Reliance } from "./nodes/messages.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
-import type { CopyPlacement } from "./nodes/placement.ts";
 import type { ReplayedLetters } from "./letters/replayed_letters.ts";
 import type { Verification } from "./verification.ts";
+import type { CopyParts } from "../copy_parts.ts";
 
-export type CopyStatusOptions = {
-  readonly nodeId: NodeId;
-  readonly plane: ControlPlane;
-  readonly buffer: RecordBuffer;
-  readonly pipelines: PipelineView;
-  readonly holders: Holders;
-  readonly placement: CopyPlacement;
+export type CopyStatusOptions = CopyParts & {
   readonly driver: OwnerDriver;
   readonly replayed: ReplayedLetters;
   readonly verification: Pick<Verification, "isDone">;

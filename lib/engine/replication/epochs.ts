@@ -13,33 +13,17 @@ import {
   type PartitionId,
   publicSourceOf,
 } from "../../cluster/state/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
 import { findLog, idOf, partitionKey } from "../ownership/partition_queue.ts";
-import type { DeadLetterIndex } from "../store/dead_letter_index.ts";
 import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
-import type { RecordWriter } from "../store/record_writer.ts";
 import { keysOf } from "../store/run_parts.ts";
-import type { CopyStore } from "./records/copy_store.ts";
-import type { Holders } from "./nodes/holders.ts";
-import type { NodeStart } from "./nodes/node_start.ts";
-import type { CopyPlacement } from "./nodes/placement.ts";
+import type { CopyParts } from "../copy_parts.ts";
 
-export type EpochsOptions = NodeParts & {
-  readonly writer: RecordWriter;
-  readonly deadLetterIndex: DeadLetterIndex;
-  readonly copyStore: CopyStore;
-  readonly holders: Holders;
-  readonly placement: CopyPlacement;
-  readonly start: NodeStart;
+export type EpochsOptions = CopyParts & {
   /** Up to this revision, records on disk have the status of their current epoch. */
   readonly syncedRevision: Revision;
   /** See `NOTE_KEYS`. */
   readonly lastReset: Revision;
   readonly mayRenumber: (partition: Partition) => boolean;
-  /** This node may deliver and commit records of the partition. */
-  readonly onOwned: (partition: Partition) => void;
-  /** It has records that this node must not deliver any more. */
-  readonly onDisowned: (partition: Partition) => void;
 };
 
 /** Reads the view of a partition, and writes the role that the core has derived from it into the buffer. */
@@ -98,7 +82,7 @@ export class Epochs {
   }
 
   own({ log, epoch, isNew, mayLack, isRenumbering }: Extract<OwnerEffect, { type: "own" }>): void {
-    const { plane: { localState }, nodeId, buffer, writer, start, placement, onOwned } =
+    const { plane: { localState }, nodeId, buffer, writer, start, placement, events } =
       this.options;
     const id = idOf(log);
     const partition = buffer.source(id.sourceId).partition(id.partition);
@@ -111,7 +95,7 @@ export class Epochs {
     partition.hasEarlierOwners = mayLack;
     partition.firstNumber = (BigInt(generation) << GENERATION_SHIFT) + 1n;
     partition.firstCurrent = BigInt(firstGeneration) << GENERATION_SHIFT;
-    if (!isNew) return onOwned(partition);
+    if (!isNew) return events.onDeliverable(partition);
     this.#hasChanges = true;
     const resetAt = this.#resetAt(id);
     if (resetAt > this.#lastReset) {
@@ -126,7 +110,9 @@ export class Epochs {
       (!hasEndedEpoch(localState, id, nodeId) || this.#ownedAtStart.get(partition) === offset);
     const restarts = epoch > this.#syncedRevision && !continues;
     const options = { isNew: restarts, countedUpTo: restarts ? countedUpTo : offset };
-    void writer.beginEpoch(partition, epoch, offset, options).then(() => onOwned(partition));
+    void writer.beginEpoch(partition, epoch, offset, options).then(() =>
+      events.onDeliverable(partition)
+    );
     this.#renewKeys(partition);
     // The only voter accepts records without a copy, also those that it has restored.
     if (!placement.hasHolder && hasHadWorkers(localState.removedNodes.workers)) {
@@ -149,7 +135,8 @@ export class Epochs {
     for (const id of partition?.pipelineIds() ?? []) this.options.buffer.backlog(id).rewindCount++;
     partition?.endEpoch();
     // After the step, which may begin another epoch.
-    if (partition?.isHandedOver === false) queueMicrotask(() => this.options.onDisowned(partition));
+    if (partition?.isHandedOver !== false) return;
+    queueMicrotask(() => this.options.events.onRecords(partition, partition.pipelineIds()));
   }
 
   /** All partitions have the role that the replicated state gives them. */
@@ -189,7 +176,7 @@ export class Epochs {
     const held = this.#held;
     this.#held = [];
     for (const partition of held) partition.holdsOffset = false;
-    for (const partition of held) this.options.onOwned(partition);
+    for (const partition of held) this.options.events.onDeliverable(partition);
   }
 
   #isForgotten({ sourceId, number, numbered }: Partition): boolean {

@@ -13,8 +13,7 @@ import {
   type Span,
 } from "./core/mod.ts";
 import { type DeadLetterKey, type NewDeadLetter, originOfCopy } from "../../cluster/storage/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
-import { type Holders, ignoreConveyorError } from "./nodes/holders.ts";
+import { ignoreConveyorError } from "./nodes/holders.ts";
 import type { LetterAdoption } from "./letters/letter_adoption.ts";
 import type { LetterRecovery } from "./letters/letter_recovery.ts";
 import { PAGE_LETTERS, readStage } from "./letters/letter_store.ts";
@@ -22,9 +21,9 @@ import type { StageKey } from "./nodes/messages.ts";
 import { FAILED, type Sent } from "./records/record_copies.ts";
 import type { ReplayedLetters } from "./letters/replayed_letters.ts";
 import type { Verification } from "./verification.ts";
+import type { CopyParts } from "../copy_parts.ts";
 
-export type LetterCopiesOptions = NodeParts & {
-  readonly holders: Holders;
+export type LetterCopiesOptions = CopyParts & {
   readonly replayed: ReplayedLetters;
   readonly state: OwnerCore["letters"];
   readonly verification: Pick<Verification, "hasRepairedLetters">;

@@ -19,27 +19,19 @@ import {
 } from "../../cluster/state/mod.ts";
 import type { DeadLetterKey, NewDeadLetter } from "../../cluster/storage/mod.ts";
 import type { Copier, CopyOrigin } from "../intake/intake.ts";
-import type { NodeParts } from "../node_parts.ts";
 import type { Roles } from "../ownership/claims.ts";
 import type { OwnerLease } from "../ownership/owner_lease.ts";
 import { findLog, idOf, partitionKey, PartitionQueue } from "../ownership/partition_queue.ts";
 import type { Epochs } from "./epochs.ts";
-import type { Holders } from "./nodes/holders.ts";
 import type { LetterCopies } from "./letter_copies.ts";
-import type { NodeStart } from "./nodes/node_start.ts";
-import type { CopyPlacement } from "./nodes/placement.ts";
 import type { RecordCopies } from "./records/record_copies.ts";
 import type { Tasks } from "./tasks.ts";
 import { Waiters } from "./waiters.ts";
+import type { CopyParts } from "../copy_parts.ts";
 
-export type OwnerDriverOptions = NodeParts & {
-  readonly start: NodeStart;
+export type OwnerDriverOptions = CopyParts & {
   readonly lease: OwnerLease;
-  readonly holders: Holders;
-  readonly placement: CopyPlacement;
   readonly epochs: Epochs;
-  /** More of its records have a copy. */
-  readonly onCopied: (partition: Partition) => void;
 };
 
 /** What carries out the effects. These parts use the driver themselves, so they are built after it. */
@@ -296,7 +288,7 @@ export class OwnerDriver implements Copier, Roles {
   }
 
   #carryOut(effect: OwnerEffect): void {
-    const { buffer, epochs, onCopied } = this.options;
+    const { buffer, epochs, events } = this.options;
     const { records, letters } = this.#handlers;
     switch (effect.type) {
       case "own":
@@ -320,7 +312,7 @@ export class OwnerDriver implements Copier, Roles {
         if (effect.type === "copied" && effect.upTo > partition.copiedUpTo) {
           partition.copiedUpTo = effect.upTo;
         }
-        onCopied(partition);
+        events.onCommittable(partition);
         return this.#handlers.upkeep.schedule();
       }
       default: {

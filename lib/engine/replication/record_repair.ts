@@ -4,25 +4,16 @@ import { sleep } from "../../base/wait.ts";
 import type { Partition, RecordRun } from "../buffer/mod.ts";
 import { isInternalSource, publicSourceOf } from "../../cluster/state/mod.ts";
 import type { ItemPosition } from "../../cluster/storage/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
 import { encodeItemHead } from "../store/item_head.ts";
-import { positionsOf, type RecordWriter } from "../store/record_writer.ts";
+import { positionsOf } from "../store/record_writer.ts";
 import { fromBinaryString } from "../store/idempotency_key_log.ts";
 import { encodeFullRecordId } from "../../model/record/mod.ts";
-import type { CopyStore } from "./records/copy_store.ts";
-import { type Holders, ignoreConveyorError } from "./nodes/holders.ts";
+import { ignoreConveyorError } from "./nodes/holders.ts";
 import { recordsOfCopy } from "./nodes/messages.ts";
-import type { NodeHealth } from "./nodes/node_health.ts";
-import type { CopyPlacement } from "./nodes/placement.ts";
 import type { ReplayedLetters } from "./letters/replayed_letters.ts";
+import type { CopyParts } from "../copy_parts.ts";
 
-export type RecordRepairOptions = NodeParts & {
-  readonly writer: RecordWriter;
-  readonly holders: Holders;
-  readonly health: NodeHealth;
-  readonly placement: CopyPlacement;
-  readonly copyStore: CopyStore;
-  readonly start: { readonly isStopped: boolean };
+export type RecordRepairOptions = CopyParts & {
   readonly replayed: ReplayedLetters;
 };
 

@@ -1,18 +1,10 @@
-import {
-  type Cancel,
-  ConveyorError,
-  type Millis,
-  type NodeId,
-  type Revision,
-} from "../../base/mod.ts";
+import { type Cancel, ConveyorError, type NodeId, type Revision } from "../../base/mod.ts";
 import { findPresence, getOwnership } from "../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../cluster/storage/mod.ts";
 import type { Partition } from "../buffer/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { RecoveredRecords } from "../store/recovery.ts";
 import { Claims } from "../ownership/claims.ts";
-import { HandOver, type HandOverOptions } from "../ownership/hand_over.ts";
+import { HandOver } from "../ownership/hand_over.ts";
 import { Losses } from "../ownership/losses.ts";
 import type { CopyRequestType, PeerHandlers } from "../peer_requests.ts";
 import { Comparisons } from "./records/comparisons.ts";
@@ -20,7 +12,7 @@ import { CopyRecovery } from "./records/copy_recovery.ts";
 import { CopyStatus } from "./copy_status.ts";
 import { CopyStore } from "./records/copy_store.ts";
 import type { DiskStamps } from "./nodes/disk_stamps.ts";
-import { Epochs, type EpochsOptions } from "./epochs.ts";
+import { Epochs } from "./epochs.ts";
 import { Holders } from "./nodes/holders.ts";
 import { LetterAdoption } from "./letters/letter_adoption.ts";
 import { LetterCopies } from "./letter_copies.ts";
@@ -29,7 +21,7 @@ import { LetterStore } from "./letters/letter_store.ts";
 import { LostKeys } from "./records/lost_keys.ts";
 import { NodeHealth } from "./nodes/node_health.ts";
 import { Offers } from "./records/offers.ts";
-import { OwnerDriver, type OwnerDriverOptions } from "./owner_driver.ts";
+import { OwnerDriver } from "./owner_driver.ts";
 import { CopyPlacement } from "./nodes/placement.ts";
 import { RecordCopies } from "./records/record_copies.ts";
 import { RecordRepair } from "./record_repair.ts";
@@ -38,22 +30,19 @@ import { Tasks } from "./tasks.ts";
 import { Upkeep } from "./upkeep.ts";
 import { Verification } from "./verification.ts";
 import { WorkerKeys } from "./records/worker_keys.ts";
+import type { CopyParts } from "../copy_parts.ts";
+import type { OwnerLease } from "../ownership/owner_lease.ts";
 
-/** What ownership and copies use of the record path, and the events that they report to it. */
-export type ReplicatorPorts =
-  & Pick<
-    EpochsOptions,
-    "writer" | "deadLetterIndex" | "start" | "onOwned" | "onDisowned" | "mayRenumber"
-  >
-  & Pick<HandOverOptions, "pushTo" | "onHandedOver">
-  & Pick<OwnerDriverOptions, "lease" | "onCopied">
+/** What ownership and copies use of the record path. */
+export type ReplicatorOptions =
+  & Omit<CopyParts, "holders" | "health" | "placement" | "copyStore">
   & {
-    readonly pipelines: PipelineView;
     readonly stamps: DiskStamps;
+    readonly lease: OwnerLease;
     readonly recovered: Omit<RecoveredRecords, "count">;
     /** False for `records.copies: 1`. */
     readonly makesCopies: boolean;
-    readonly ownerTimeoutMs: Millis;
+    readonly mayRenumber: (partition: Partition) => boolean;
   };
 
 /** Composes ownership and copies, and answers the requests of other nodes about them. */
@@ -80,188 +69,66 @@ export class Replicator {
   #subscriptions: readonly Cancel[] = [];
 
   /** Each part gets only parts that are built before it. `connect` closes the one cycle. */
-  constructor(private readonly node: NodeParts, private readonly ports: ReplicatorPorts) {
-    const { nodeId, plane, buffer, store, timers, logger } = node;
-    const { writer, deadLetterIndex, start, pipelines, recovered, ownerTimeoutMs, pushTo } = ports;
+  constructor(private readonly options: ReplicatorOptions) {
+    const node = { ...options.recovered, ...options };
 
     // What this node stores, and what it knows about the others.
     const holders = this.holders = new Holders(node);
-    const health = new NodeHealth({ ...node, start, ownerTimeoutMs });
-    const placement = this.placement = new CopyPlacement({
-      ...node,
-      pipelines,
-      holders,
-      makesCopies: ports.makesCopies,
-    });
-    const copyStore = this.copyStore = new CopyStore({
-      ...node,
-      writer,
-      storedCopies: recovered.storedCopies,
-    });
-    const letterStore = this.letterStore = new LetterStore({
-      store,
-      writer,
-      buffer,
-      deadLetterIndex,
-      completeLetters: recovered.completeLetters,
-      adoptedLetters: recovered.adoptedLetters,
-    });
-    const replayed = this.replayed = new ReplayedLetters({
-      nodeId,
-      buffer,
-      store,
-      writer,
-      letterStore,
-    });
+    const health = new NodeHealth(node);
+    const placement = this.placement = new CopyPlacement({ ...node, holders });
+    const copyStore = this.copyStore = new CopyStore(node);
+    const letterStore = this.letterStore = new LetterStore(node);
+    const replayed = this.replayed = new ReplayedLetters({ ...node, letterStore });
     const losses = this.losses = new Losses(node);
-    this.#lostKeys = new LostKeys(buffer, writer);
+    this.#lostKeys = new LostKeys(node.buffer, node.writer);
+    const stores = { ...node, holders, health, placement, copyStore, letterStore, replayed };
 
     // The role of each partition.
-    const onOwned = (partition: Partition): void => {
-      ports.onOwned(partition);
+    const onDeliverable = (partition: Partition): void => {
+      node.events.onDeliverable(partition);
       losses.check({ sourceId: partition.sourceId, partition: partition.number });
     };
-    const epochs = this.epochs = new Epochs({
-      ...node,
-      writer,
-      deadLetterIndex,
-      copyStore,
-      holders,
-      placement,
-      start,
-      syncedRevision: recovered.syncedRevision,
-      lastReset: recovered.lastReset,
-      onOwned,
-      onDisowned: ports.onDisowned,
-      mayRenumber: ports.mayRenumber,
-    });
-    const driver = this.driver = new OwnerDriver({
-      ...node,
-      start,
-      holders,
-      placement,
-      epochs,
-      lease: ports.lease,
-      onCopied: ports.onCopied,
-    });
+    const events = { ...node.events, onDeliverable };
+    const epochs = this.epochs = new Epochs({ ...stores, events });
+    const driver = this.driver = new OwnerDriver({ ...stores, epochs });
+    const parts = { ...stores, driver };
 
     // Moves of partitions.
-    const comparisons = this.#comparisons = new Comparisons({
-      ...node,
-      holders,
-      copyStore,
-      driver,
-    });
-    const claims = this.claims = new Claims({
-      ...node,
-      pipelines,
-      start,
-      placement,
-      comparisons,
-      roles: driver,
-    });
-    const handOver = new HandOver({
-      ...node,
-      writer,
-      claims,
-      placement,
-      comparisons,
-      pushTo,
-      onHandedOver: ports.onHandedOver,
-    });
-    const recovery = new CopyRecovery({ ...node, copyStore, comparisons, start, claims, pushTo });
-    this.#offers = new Offers({
-      ...node,
-      copyStore,
-      comparisons,
-      recovery,
-      onOwned: ports.onOwned,
-    });
+    const comparisons = this.#comparisons = new Comparisons(parts);
+    const claims = this.claims = new Claims({ ...parts, comparisons, roles: driver });
+    const handOver = new HandOver({ ...parts, claims, comparisons });
+    const recovery = new CopyRecovery({ ...parts, claims, comparisons });
+    this.#offers = new Offers({ ...parts, comparisons, recovery });
 
     // Repairs, and dead letters.
-    const recordRepair = this.recordRepair = new RecordRepair({
-      ...node,
-      writer,
-      holders,
-      health,
-      placement,
-      copyStore,
-      start,
-      replayed,
-    });
-    const letterRecovery = this.letterRecovery = new LetterRecovery({
-      ...node,
-      writer,
-      deadLetterIndex,
-      holders,
-      health,
-      placement,
-      driver,
-      replayed,
-      unaskedHolders: recovered.unaskedHolders,
-    });
-    const verification = this.#verification = new Verification({
-      logger,
-      start,
-      letterRecovery,
-      recordRepair,
-      copyStore,
-      driver,
-    });
-    const adoption = this.#adoption = new LetterAdoption({
-      ...node,
-      holders,
-      placement,
-      letterStore,
-      driver,
-    });
+    const recordRepair = this.recordRepair = new RecordRepair(parts);
+    const letterRecovery = this.letterRecovery = new LetterRecovery(parts);
+    const verification = new Verification({ ...parts, letterRecovery, recordRepair });
+    this.#verification = verification;
+    const adoption = this.#adoption = new LetterAdoption(parts);
     const letters = this.letters = new LetterCopies({
-      ...node,
-      holders,
-      replayed,
+      ...parts,
       verification,
       adoption,
       recovery: letterRecovery,
       state: driver.core.letters,
     });
 
-    const keys = new WorkerKeys({ ...node, holders, placement });
-    const upkeep = this.#upkeep = new Upkeep({
-      keys,
-      plane,
-      timers,
-      ownerTimeoutMs,
-      start,
-      health,
-      placement,
-      driver,
-      claims,
-      copyStore,
-      letters,
-      replayed,
-      adoption,
-    });
-    this.status = new CopyStatus({
-      ...node,
-      pipelines,
-      holders,
-      placement,
-      driver,
-      replayed,
-      verification,
-    });
+    const workerKeys = new WorkerKeys(parts);
+    const upkeep = this.#upkeep = new Upkeep({ ...parts, workerKeys, claims, letters, adoption });
+    this.status = new CopyStatus({ ...parts, verification });
     driver.connect({
-      records: new RecordCopies({ ...node, writer, holders, start }),
+      records: new RecordCopies(parts),
       letters,
-      tasks: new Tasks({ ...node, handOver, recovery }),
+      tasks: new Tasks({ ...parts, handOver, recovery }),
       upkeep,
     });
   }
 
   /** Call at once; `onStarted` follows. */
   start(): void {
-    const { plane } = this.node;
-    if (this.ports.makesCopies && this.holders.all.length > 0) this.epochs.holdOffsets();
+    const { plane } = this.options;
+    if (this.options.makesCopies && this.holders.all.length > 0) this.epochs.holdOffsets();
     this.#subscriptions = [
       plane.watchState(() => this.#onStateChanged()),
       plane.watchOwnership({
@@ -287,12 +154,12 @@ export class Replicator {
 
   stop(): void {
     for (const cancel of this.#subscriptions) cancel();
-    for (const part of [this.ports.start, this.#upkeep, this.driver, this.claims]) part.stop();
+    for (const part of [this.options.start, this.#upkeep, this.driver, this.claims]) part.stop();
   }
 
   /** The handlers fail with ConveyorError `unavailable`. */
   createHandlers(): PeerHandlers<CopyRequestType> {
-    const { copyStore, letterStore, node: { plane }, ports: { start } } = this;
+    const { copyStore, letterStore, options: { plane, start } } = this;
     const ifRunning = <In, Out>(handle: (request: In) => Out) => (request: In): Out => {
       if (start.isStopped) throw new ConveyorError("unavailable", "the node is stopping");
       return handle(request);
@@ -336,14 +203,14 @@ export class Replicator {
 
   /** The `since` of this node's presence; undefined while its copies must not count. */
   presentSince(): Revision | undefined {
-    const { node: { nodeId, plane }, ports: { start } } = this;
+    const { nodeId, plane, start } = this.options;
     const presence = findPresence(plane.localState.presences, nodeId);
     const isPresent = start.isRunning && this.#verification.isDone && presence?.isAway !== true;
     return isPresent ? presence?.since ?? 0 : undefined;
   }
 
   #onStateChanged(): void {
-    const { node: { plane: { localState } }, ports: { start, stamps } } = this;
+    const { plane: { localState }, start, stamps } = this.options;
     if (!start.isRunning) return;
     stamps.schedule();
     this.#lostKeys.update(localState);

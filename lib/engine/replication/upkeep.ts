@@ -1,5 +1,4 @@
-import { appendTo, type Cancel, type Millis, type NodeId, type Timers } from "../../base/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import { appendTo, type Cancel, type NodeId } from "../../base/mod.ts";
 import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { Claims } from "../ownership/claims.ts";
 import type { StoredCopy } from "../store/recovery.ts";
@@ -13,31 +12,21 @@ import {
   pauseOf,
   type UpkeepNeeds,
 } from "./core/mod.ts";
-import type { CopyStore } from "./records/copy_store.ts";
 import type { WorkerKeys } from "./records/worker_keys.ts";
 import { ignoreConveyorError } from "./nodes/holders.ts";
 import type { LetterAdoption } from "./letters/letter_adoption.ts";
 import type { LetterCopies } from "./letter_copies.ts";
-import type { NodeHealth } from "./nodes/node_health.ts";
-import type { NodeStart } from "./nodes/node_start.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
-import type { CopyPlacement } from "./nodes/placement.ts";
 import type { ReplayedLetters } from "./letters/replayed_letters.ts";
+import type { CopyParts } from "../copy_parts.ts";
 
-export type UpkeepOptions = {
-  readonly plane: ControlPlane;
-  readonly timers: Timers;
-  readonly ownerTimeoutMs: Millis;
-  readonly start: NodeStart;
-  readonly health: NodeHealth;
-  readonly placement: CopyPlacement;
+export type UpkeepOptions = CopyParts & {
   readonly driver: OwnerDriver;
   readonly claims: Claims;
-  readonly copyStore: CopyStore;
   readonly letters: LetterCopies;
   readonly replayed: ReplayedLetters;
   readonly adoption: LetterAdoption;
-  readonly keys: WorkerKeys;
+  readonly workerKeys: WorkerKeys;
 };
 
 /** Per log entry. */
@@ -56,7 +45,7 @@ export class Upkeep {
     this.#needs = {
       hasChores: () =>
         !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty || start.mustReturn ||
-        options.keys.isPending,
+        options.workerKeys.isPending,
       dependsOnOthers: () =>
         !start.isRunning || driver.core.hasGaps || health.hasUnconfirmedAbsence ||
         driver.hasRecords(),
@@ -97,7 +86,7 @@ export class Upkeep {
     driver.updateNodes();
     if (start.mustReturn) await start.reportReturn();
     // Until its gaps are closed, it can know keys of records that it does not have.
-    if (!driver.core.hasGaps) void this.options.keys.send();
+    if (!driver.core.hasGaps) void this.options.workerKeys.send();
     // Both wait while the disk cannot be written.
     void adoption.run();
     void replayed.removeAll(() => letters.areReplaysFinished);

@@ -1,16 +1,11 @@
-import type { Logger } from "../../base/telemetry/mod.ts";
-import type { CopyStore } from "./records/copy_store.ts";
 import { ignoreConveyorError } from "./nodes/holders.ts";
 import type { LetterRecovery } from "./letters/letter_recovery.ts";
-import type { NodeStart } from "./nodes/node_start.ts";
 import type { RecordRepair } from "./record_repair.ts";
+import type { CopyParts } from "../copy_parts.ts";
 
-export type VerificationOptions = {
-  readonly logger: Logger;
-  readonly start: NodeStart;
+export type VerificationOptions = CopyParts & {
   readonly letterRecovery: LetterRecovery;
   readonly recordRepair: RecordRepair;
-  readonly copyStore: CopyStore;
   readonly driver: { onLettersRepaired(): void };
 };
 

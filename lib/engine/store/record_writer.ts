@@ -4,7 +4,6 @@ import {
   type Outcome,
   type Partition,
   type PendingWatermark,
-  type RecordBuffer,
   type RecordLog,
   type RecordRun,
   type RunPart,
@@ -20,25 +19,20 @@ import {
   type NewDeadLetter,
   type NoteChange,
   originOfCopy,
-  type RecordStore,
   type RecordWrite,
 } from "../../cluster/storage/mod.ts";
 import type { DeadLetterIndex } from "./dead_letter_index.ts";
 import { encodeDeadLetterInfo, letterIdOf } from "./dead_letter_info.ts";
 import type { IdempotencyKeyLog } from "./idempotency_key_log.ts";
-import { LedgerWrites } from "./ledger_writes.ts";
+import { LedgerWrites, type LedgerWritesOptions } from "./ledger_writes.ts";
 import { LoadedRecords } from "./loaded_records.ts";
 import { encodeJson, encodeWatermarks, NOTE_KEYS } from "./notes.ts";
 import { keysOf, locate, removalsOf } from "./run_parts.ts";
-import type { StoreRepair } from "./store_repair.ts";
 import type { Unconfirmed } from "./unconfirmed.ts";
 import { type Shape, withoutTable, withShape } from "../../model/record/mod.ts";
 
-export type RecordWriterOptions = {
+export type RecordWriterOptions = LedgerWritesOptions & {
   readonly nodeId: NodeId;
-  readonly buffer: RecordBuffer;
-  readonly store: RecordStore;
-  readonly repair: StoreRepair;
   readonly deadLetterIndex: DeadLetterIndex;
   readonly keys: IdempotencyKeyLog;
   readonly unconfirmed: Unconfirmed;
@@ -53,9 +47,6 @@ export type RecordWriterOptions = {
   readonly repairRecords?: (
     positions: readonly ItemPosition[],
   ) => Promise<ReadonlyMap<ItemPosition, ItemPosition>>;
-  readonly onDeadLettersRemoved?: (keys: readonly DeadLetterKey[]) => void;
-  /** See `LedgerWritesOptions`. */
-  readonly onDataWritten?: () => void;
   /** See `OwnerDriver.protect`. */
   readonly protect?: (
     letters: readonly NewDeadLetter[],

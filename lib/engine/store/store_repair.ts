@@ -1,12 +1,9 @@
-import { type Clock, ConveyorError, FatalError, type Millis, type Timers } from "../../base/mod.ts";
+import { ConveyorError, FatalError, type Millis } from "../../base/mod.ts";
 import type { DiskUse, RecordStore } from "../../cluster/storage/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
+import type { LogEnv } from "../../base/telemetry/mod.ts";
 
-export type StoreRepairOptions = {
+export type StoreRepairOptions = LogEnv & {
   readonly store: RecordStore;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
   /** The store has lost acknowledged records: the node must stop. */
   readonly onFatal: (error: FatalError) => void;
 };

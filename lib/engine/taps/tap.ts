@@ -1,4 +1,4 @@
-import { type Clock, type Millis, type NodeId, TAP_LIMITS, type Timers } from "../../base/mod.ts";
+import { type Millis, type NodeId, TAP_LIMITS, type Timing } from "../../base/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
 import { RecordSearch } from "../search/record_search.ts";
 import type { SearchTime } from "./search_time.ts";
@@ -23,10 +23,8 @@ export type TappedCall = {
   readonly resultOf: (index: number, shownOutputs?: number) => TappedResult;
 };
 
-export type TapContext = {
+export type TapContext = Timing & {
   readonly nodeId: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
 };
 
 /**

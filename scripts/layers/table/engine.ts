@@ -123,7 +123,13 @@ export const ENGINE: Layers = {
         ],
       },
     },
-    shared: ["node_parts.ts", "peer_requests.ts", "record_router.ts"],
+    shared: [
+      "node_parts.ts",
+      "peer_requests.ts",
+      "record_router.ts",
+      "store_parts.ts",
+      "copy_parts.ts",
+    ],
   }),
   "engine/buffer": pure({
     purpose: "Queues of record references, credits, backpressure, retries",

@@ -1,5 +1,4 @@
 import type { AuditRecorder } from "../../../base/audit/mod.ts";
-import type { Clock, Timers } from "../../../base/mod.ts";
 import type {
   ClusterProblems,
   LedgerReport,
@@ -13,7 +12,7 @@ import type { Mirrors } from "../../../engine/catalog/mod.ts";
 import type { AdmissionControl } from "./server/admission_control.ts";
 import type { CallGuard } from "./call_guard.ts";
 import type { UnreadLimit } from "./server/unread_limit.ts";
-import type { Logger, Tracing } from "../../../base/telemetry/mod.ts";
+import type { LogEnv, Tracing } from "../../../base/telemetry/mod.ts";
 
 /** A finished call. */
 export type CallReport = {
@@ -63,11 +62,8 @@ export const NO_PROGRESS: PipelineProgress = {
 };
 
 /** What handlers need from the node. */
-export type HandlerContext = {
+export type HandlerContext = LogEnv & {
   readonly plane: ControlPlane;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
   readonly observer: CallObserver;
   readonly admission: AdmissionControl;
   readonly guard: CallGuard;

@@ -1,15 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { type Identity, isOtherUser, mayCall, requireOwner } from "../../../base/auth/mod.ts";
-import {
-  type Admission,
-  API_LIMITS,
-  type Clock,
-  ConveyorError,
-  invalidArgument,
-  type Timers,
-} from "../../../base/mod.ts";
+import { type Admission, API_LIMITS, ConveyorError, invalidArgument } from "../../../base/mod.ts";
 import type { LocalCallOptions, LocalCalls } from "../../grpc/mod.ts";
-import type { Logger } from "../../../base/telemetry/mod.ts";
+import type { LogEnv } from "../../../base/telemetry/mod.ts";
 import { isSameOrigin, refuseHost } from "../browser_requests.ts";
 import { type HttpAccess, identifyClient } from "../client_identity.ts";
 import type { Output, RouteName } from "./contract.ts";
@@ -27,7 +20,7 @@ import { getSession, signIn, signOut } from "./session.ts";
 import { checkTap, streamTap, type TapParameters } from "./tap.ts";
 import { type StateSize, WatchedPath } from "./watched_path.ts";
 
-export type HttpApiOptions = {
+export type HttpApiOptions = LogEnv & {
   readonly admission?: Admission;
   readonly access: HttpAccess;
   /** Undefined until the node has started. */
@@ -37,9 +30,6 @@ export type HttpApiOptions = {
   /** Names of the node in URLs, besides IP addresses and localhost. */
   readonly hostnames: readonly string[];
   readonly version: string;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 /** Serves the routes of the API by calls of the gRPC interface. */

@@ -1,10 +1,10 @@
 import {
   CHECKPOINT_LIMITS,
-  type Clock,
   ConveyorError,
   type Millis,
   splitBytes,
   type Timers,
+  type Timing,
   WAIT_LIMITS,
 } from "../../../base/mod.ts";
 import { sleep, type Waiter, waitFor } from "../../../base/wait.ts";
@@ -13,10 +13,8 @@ import type { CallOptions, Committed, ControlPlane, NewCheckpoint, PublishUpload
 
 const PART_RETRY_MS: Millis = 20;
 
-export type CheckpointUploaderOptions = {
+export type CheckpointUploaderOptions = Timing & {
   readonly plane: Pick<ControlPlane, "propose">;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** Prefix of upload ids. No other process may ever use the same one. */
   readonly idPrefix: string;
   /** Maximum size of a log entry. */

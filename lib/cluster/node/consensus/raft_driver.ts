@@ -1,13 +1,12 @@
 import {
   type Cancel,
-  type Clock,
   FatalError,
   type LogIndex,
   messageOf,
   type NodeId,
   type NodeLimits,
   type Term,
-  type Timers,
+  type Timing,
 } from "../../../base/mod.ts";
 import type {
   Effect,
@@ -42,12 +41,10 @@ export interface DriverHandlers {
 /** Called before each effect. The simulator crashes a node by throwing here. */
 export type EffectProbe = (effect: Effect) => void;
 
-export type DriverOptions = {
+export type DriverOptions = Timing & {
   readonly core: RaftCore;
   readonly log: LogStore;
   readonly transport: Pick<Transport, "send">;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly handlers: DriverHandlers;
   readonly term: Term;
   readonly votedFor: NodeId | undefined;

@@ -1,9 +1,8 @@
 import {
-  type Clock,
   ConveyorError,
   type Millis,
   type NodeId,
-  type Timers,
+  type Timing,
   WAIT_LIMITS,
 } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
@@ -13,12 +12,10 @@ import { encodeForwarded, type ForwardedRequest } from "./request_codec.ts";
 
 const RETRY_MS: Millis = 20;
 
-export type LeaderExecutorOptions = {
+export type LeaderExecutorOptions = Timing & {
   readonly nodeId: NodeId;
   readonly leadership: Leadership;
   readonly client: LeaderClient;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** Throws when the node is stopping. */
   readonly checkOpen: () => void;
 };

@@ -1,11 +1,9 @@
-import type { Cancel, Clock, Millis, Timers } from "../../../base/mod.ts";
+import type { Cancel, Millis, Timing } from "../../../base/mod.ts";
 
 /** At most this many intervals are counted between two confirmed rounds. */
 const MAX_COUNTED_INTERVALS = 2;
 
-export type LeaseClockOptions = {
-  readonly clock: Clock;
-  readonly timers: Timers;
+export type LeaseClockOptions = Timing & {
   /** Resolves once a majority has confirmed that this node is the leader. */
   readonly confirmLeadership: () => Promise<void>;
   /** Time between two rounds of confirmation. */

@@ -1,9 +1,8 @@
 import {
   type Cancel,
-  type Clock,
   ConveyorError,
   type Millis,
-  type Timers,
+  type Timing,
   toLeaseTtl,
 } from "../../../base/mod.ts";
 import {
@@ -40,10 +39,8 @@ const COMMANDS = {
   drained: "end_drain",
 } as const satisfies Record<Action["kind"], Command["type"]>;
 
-export type LeaseManagerOptions = {
+export type LeaseManagerOptions = Timing & {
   readonly applier: Pick<Applier, "state">;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly logger: Pick<NodeLogger, "warn">;
   readonly propose: (command: Command) => Promise<unknown>;
   /** Resolves once a majority has confirmed that this node is the leader. */

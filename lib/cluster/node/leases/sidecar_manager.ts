@@ -1,9 +1,8 @@
 import {
   type Cancel,
-  type Clock,
   type Millis,
   SIDECAR_LIMITS,
-  type Timers,
+  type Timing,
   toLeaseTtl,
 } from "../../../base/mod.ts";
 import {
@@ -26,10 +25,8 @@ import { RepeatSchedule } from "./repeat_schedule.ts";
 
 const CHECK_INTERVAL_MS: Millis = 250;
 
-export type SidecarManagerOptions = {
+export type SidecarManagerOptions = Timing & {
   readonly applier: Pick<Applier, "state">;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly propose: (command: Command) => Promise<unknown>;
   /** Resolves once a majority has confirmed that this node is the leader. */
   readonly confirmLeadership: () => Promise<void>;

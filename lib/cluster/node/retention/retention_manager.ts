@@ -1,20 +1,12 @@
-import {
-  type Cancel,
-  type Clock,
-  type Millis,
-  RETENTION_LIMITS,
-  type Timers,
-} from "../../../base/mod.ts";
+import { type Cancel, type Millis, RETENTION_LIMITS, type Timing } from "../../../base/mod.ts";
 import { type AgeState, type Command, findExpiredTokens, findIdleGroups } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { NodeLogger } from "../logger.ts";
 
 export type RetentionSettings = Pick<AgeState, "groupOffsetsMs" | "expiredTokensMs">;
 
-export type RetentionManagerOptions = {
+export type RetentionManagerOptions = Timing & {
   readonly applier: Pick<Applier, "state">;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly logger: NodeLogger;
   readonly propose: (command: Command) => Promise<unknown>;
   /** Undefined for a node that removes nothing. */

@@ -1,4 +1,4 @@
-import type { Cancel, Clock, Millis, Timers, TransportLimits } from "../../../base/mod.ts";
+import type { Cancel, Millis, Timing, TransportLimits } from "../../../base/mod.ts";
 import type { Frame } from "../frames/frame.ts";
 import type { FrameCodec } from "../frames/frame_codec.ts";
 import { type FrameError, FrameReader } from "../frames/frame_reader.ts";
@@ -33,10 +33,8 @@ export type CloseReason =
   | "removed"
   | "closed";
 
-export type ConnectionOptions = {
+export type ConnectionOptions = Timing & {
   readonly codec: FrameCodec;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly limits: TransportLimits;
 };
 

@@ -1,4 +1,4 @@
-import type { Cancel, Clock, NodeId, Rng, Timers, TransportLimits } from "../../../base/mod.ts";
+import type { Cancel, NodeId, Rng, Timers, Timing, TransportLimits } from "../../../base/mod.ts";
 import type { LocalNode } from "../admission.ts";
 import type { Refusal } from "../frames/frame.ts";
 import type { FrameCodec } from "../frames/frame_codec.ts";
@@ -6,12 +6,10 @@ import type { TransportLog, TransportMetrics } from "./observer.ts";
 import type { Socket, Sockets } from "./sockets.ts";
 
 /** Dependencies shared by all connections of a port. */
-export type PortContext = {
+export type PortContext = Timing & {
   readonly localNode: LocalNode;
   readonly codec: FrameCodec;
   readonly sockets: Sockets;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly rng: Rng;
   readonly limits: TransportLimits;
   readonly log: TransportLog;

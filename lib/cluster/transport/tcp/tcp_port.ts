@@ -1,10 +1,9 @@
 import {
-  type Clock,
   ConveyorError,
   type Incarnation,
   type NodeId,
   type Rng,
-  type Timers,
+  type Timing,
   TRANSPORT_LIMITS,
   type TransportLimits,
 } from "../../../base/mod.ts";
@@ -27,15 +26,13 @@ import {
 } from "./sockets.ts";
 import { TcpTransport } from "./tcp_transport.ts";
 
-export type RaftPortOptions = {
+export type RaftPortOptions = Timing & {
   /** `host:port` to listen on; port 0 selects a free port. */
   readonly listen: string;
   /** `host:port` that other nodes use, if it differs from `listen`. */
   readonly advertise?: string | undefined;
   readonly nodeId: NodeId;
   readonly incarnation: Incarnation;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** For the jitter of the reconnect backoff. */
   readonly rng: Rng;
   /** Must limit the rate of repeated messages, because any client can trigger them. */

@@ -7,20 +7,16 @@ import {
 } from "../../../base/mod.ts";
 import { findPresence, isInSpans, isWorker } from "../../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../../cluster/storage/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
 import type { RequestOf, ResponseOf } from "../../peer_requests.ts";
 import { decodeDeadLetterInfo, letterIdOf } from "../../store/dead_letter_info.ts";
 import type { OwnerCore } from "../core/mod.ts";
-import type { Holders } from "../nodes/holders.ts";
 import { digestOf } from "./letter_digests.ts";
 import { type LetterRequestType, type LetterStore, readStage } from "./letter_store.ts";
 import type { StageKey } from "../nodes/messages.ts";
-import type { CopyPlacement } from "../nodes/placement.ts";
 import { isSuperseded } from "./superseded.ts";
+import type { CopyParts } from "../../copy_parts.ts";
 
-export type LetterAdoptionOptions = NodeParts & {
-  readonly holders: Holders;
-  readonly placement: CopyPlacement;
+export type LetterAdoptionOptions = CopyParts & {
   readonly letterStore: LetterStore;
   readonly driver: { readonly core: Pick<OwnerCore, "letters">; onLettersChanged(): void };
 };

@@ -9,25 +9,16 @@ import {
   type RecordWrite,
   type StoredDeadLetter,
 } from "../../../cluster/storage/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
-import type { DeadLetterIndex } from "../../store/dead_letter_index.ts";
 import { decodeDeadLetterInfo, encodeDeadLetterInfo } from "../../store/dead_letter_info.ts";
 import { encodeJson, NOTE_KEYS } from "../../store/notes.ts";
-import type { RecordWriter } from "../../store/record_writer.ts";
-import { type Holders, ignoreConveyorError } from "../nodes/holders.ts";
+import { ignoreConveyorError } from "../nodes/holders.ts";
 import { readStage } from "./letter_store.ts";
 import type { StageKey } from "../nodes/messages.ts";
-import type { NodeHealth } from "../nodes/node_health.ts";
-import type { CopyPlacement } from "../nodes/placement.ts";
 import type { ReplayedLetters } from "./replayed_letters.ts";
 import { isSuperseded } from "./superseded.ts";
+import type { CopyParts } from "../../copy_parts.ts";
 
-export type LetterRecoveryOptions = NodeParts & {
-  readonly writer: RecordWriter;
-  readonly deadLetterIndex: DeadLetterIndex;
-  readonly holders: Holders;
-  readonly health: NodeHealth;
-  readonly placement: CopyPlacement;
+export type LetterRecoveryOptions = CopyParts & {
   readonly replayed: ReplayedLetters;
   /** From the note of an earlier start. */
   readonly unaskedHolders: ReadonlyMap<NodeId, number>;

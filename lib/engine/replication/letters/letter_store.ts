@@ -10,7 +10,6 @@ import {
 } from "../../../base/mod.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { type FinishedReplays, mergeReplays } from "../../../cluster/state/mod.ts";
-import type { RecordBuffer } from "../../buffer/mod.ts";
 import {
   copiedPipelineId,
   type DeadLetterCount,
@@ -24,18 +23,13 @@ import {
   type StoredDeadLetter,
 } from "../../../cluster/storage/mod.ts";
 import type { PeerHandlers, RequestType } from "../../peer_requests.ts";
-import type { DeadLetterIndex } from "../../store/dead_letter_index.ts";
 import { decodeDeadLetterInfo } from "../../store/dead_letter_info.ts";
 import { encodeJson, encodeSpans, NOTE_KEYS } from "../../store/notes.ts";
-import type { RecordWriter } from "../../store/record_writer.ts";
 import { digestOf, type LetterDigest, type LetterDigests } from "./letter_digests.ts";
 import type { LetterPage, StageKey } from "../nodes/messages.ts";
+import type { StoreParts } from "../../store_parts.ts";
 
-export type LetterStoreOptions = {
-  readonly store: RecordStore;
-  readonly writer: RecordWriter;
-  readonly buffer: RecordBuffer;
-  readonly deadLetterIndex: DeadLetterIndex;
+export type LetterStoreOptions = StoreParts & {
   readonly completeLetters: ReadonlyMap<number, number>;
   readonly adoptedLetters: ReadonlyMap<number, readonly FinishedReplays[]>;
 };

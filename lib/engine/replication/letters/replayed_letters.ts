@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { appendTo, type Millis, type NodeId } from "../../../base/mod.ts";
+import { appendTo, type Millis } from "../../../base/mod.ts";
 import {
   type ItemPosition,
   type NewDeadLetter,
@@ -7,22 +7,17 @@ import {
   type RecordStore,
   REPLAYED,
 } from "../../../cluster/storage/mod.ts";
-import type { RecordBuffer } from "../../buffer/mod.ts";
 import { decodeDeadLetterInfo, letterIdOf } from "../../store/dead_letter_info.ts";
-import type { RecordWriter } from "../../store/record_writer.ts";
 import { ignoreConveyorError } from "../nodes/holders.ts";
 import { asCopy, type LetterStore, readStage } from "./letter_store.ts";
 import type { StageKey } from "../nodes/messages.ts";
+import type { StoreParts } from "../../store_parts.ts";
 
 type LetterView = Pick<RecordStore, "deadLetterCounts" | "listDeadLetters">;
 
 type KeptLetter = { readonly position: number; readonly failedAt: Millis };
 
-export type ReplayedLettersOptions = {
-  readonly nodeId: NodeId;
-  readonly buffer: RecordBuffer;
-  readonly store: RecordStore;
-  readonly writer: RecordWriter;
+export type ReplayedLettersOptions = StoreParts & {
   readonly letterStore: LetterStore;
 };
 

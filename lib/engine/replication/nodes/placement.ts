@@ -9,13 +9,11 @@ import {
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { findStep, localSteps } from "../../catalog/mod.ts";
 import type { Placement } from "../../intake/push_admitter.ts";
-import type { NodeParts } from "../../node_parts.ts";
-import type { PipelineView } from "../../routing/pipeline_view.ts";
 import type { Holders } from "./holders.ts";
+import type { StoreParts } from "../../store_parts.ts";
 
-export type CopyPlacementOptions = NodeParts & {
+export type CopyPlacementOptions = StoreParts & {
   readonly makesCopies: boolean;
-  readonly pipelines: PipelineView;
   readonly holders: Holders;
 };
 

@@ -2,16 +2,13 @@ import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../../b
 import type { Partition, RunPart } from "../../buffer/mod.ts";
 import { isCopied, type Range } from "../core/mod.ts";
 import { getOwnership, type PartitionEpoch, type PartitionId } from "../../../cluster/state/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
 import type { StoredCopy } from "../../store/recovery.ts";
-import type { CopyStore } from "./copy_store.ts";
-import { type Holders, ignoreConveyorError } from "../nodes/holders.ts";
+import { ignoreConveyorError } from "../nodes/holders.ts";
 import type { Holding, PartitionSpans, Room, RoomRequest } from "../nodes/messages.ts";
 import { type CountedSpan, hasAll, packSpan, unpackSpan } from "../nodes/spans.ts";
+import type { CopyParts } from "../../copy_parts.ts";
 
-export type ComparisonsOptions = NodeParts & {
-  readonly holders: Holders;
-  readonly copyStore: CopyStore;
+export type ComparisonsOptions = CopyParts & {
   readonly driver: { rangesOf(partition: Partition): readonly Range[] | undefined };
 };
 

@@ -6,26 +6,20 @@ import {
   type PartitionEpoch,
   publicSourceOf,
 } from "../../../cluster/state/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
 import type { Claims } from "../../ownership/claims.ts";
-import type { RemotePush, RemotePushResult } from "../../ownership/remote_push.ts";
 import type { StoredCopy } from "../../store/recovery.ts";
 import { decodeBatch } from "../../wire/record_batch.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { salvage } from "./copy_index.ts";
-import type { CopyStore } from "./copy_store.ts";
 import { ignoreConveyorError } from "../nodes/holders.ts";
 import { sendFinishedKeys } from "./send_keys.ts";
 import { type CopyContent, decodeContent } from "../nodes/messages.ts";
 import { groupCopies } from "../nodes/spans.ts";
+import type { CopyParts } from "../../copy_parts.ts";
 
-export type CopyRecoveryOptions = NodeParts & {
-  readonly copyStore: CopyStore;
+export type CopyRecoveryOptions = CopyParts & {
   readonly comparisons: Comparisons;
-  readonly start: { readonly isStopped: boolean };
   readonly claims: Claims;
-  /** Also to this node. */
-  readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
 };
 
 /** Gives the new owner of a partition the copies that this node holds, also if that is this node. */

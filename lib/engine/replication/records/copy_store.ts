@@ -15,11 +15,9 @@ import {
   publicSourceOf,
 } from "../../../cluster/state/mod.ts";
 import type { DiskUse, NoteChange } from "../../../cluster/storage/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
 import { partitionKey } from "../../ownership/partition_queue.ts";
 import { toBinaryString } from "../../store/idempotency_key_log.ts";
 import { type CopyHead, encodeCopyHead } from "../../store/item_head.ts";
-import type { RecordWriter } from "../../store/record_writer.ts";
 import type { StoredCopy } from "../../store/recovery.ts";
 import { decodeBatch } from "../../wire/record_batch.ts";
 import {
@@ -30,9 +28,9 @@ import {
   recordsOfCopy,
 } from "../nodes/messages.ts";
 import { groupCopies, packSpan, unpackSpan } from "../nodes/spans.ts";
+import type { StoreParts } from "../../store_parts.ts";
 
-export type CopyStoreOptions = NodeParts & {
-  readonly writer: RecordWriter;
+export type CopyStoreOptions = StoreParts & {
   readonly storedCopies: readonly StoredCopy[];
 };
 

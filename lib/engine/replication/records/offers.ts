@@ -2,19 +2,15 @@ import type { NodeId, Revision } from "../../../base/mod.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import { ALL } from "../core/mod.ts";
 import { getOwnership, isGapOpen } from "../../../cluster/state/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
 import type { Comparisons } from "./comparisons.ts";
 import type { CopyRecovery } from "./copy_recovery.ts";
-import type { CopyStore } from "./copy_store.ts";
 import type { Holding, Offer } from "../nodes/messages.ts";
 import { unpackSpan } from "../nodes/spans.ts";
+import type { CopyParts } from "../../copy_parts.ts";
 
-export type OffersOptions = NodeParts & {
-  readonly copyStore: CopyStore;
+export type OffersOptions = CopyParts & {
   readonly comparisons: Comparisons;
   readonly recovery: CopyRecovery;
-  /** More of its records can be delivered. */
-  readonly onOwned: (partition: Partition) => void;
 };
 
 /** By node, the lowest number that it has and the owner may lack. */
@@ -55,7 +51,7 @@ export class Offers {
 
   /** Below all that is missing, the nodes that have made an offer count as settled. */
   #vouch(partition: Partition, { epoch, from }: Lacks): void {
-    const { plane: { localState }, copyStore, onOwned } = this.options;
+    const { plane: { localState }, copyStore, events } = this.options;
     const id = { sourceId: partition.sourceId, partition: partition.number };
     const ownership = getOwnership(localState, id);
     const earlier = ownership.earlier.filter((nodeId) => !from.has(nodeId));
@@ -64,6 +60,6 @@ export class Offers {
     const lowest = [...from.values(), own?.first ?? ALL.last].reduce((a, b) => a < b ? a : b);
     if (lowest === ALL.last) return;
     partition.vouch(0n, lowest - 1n);
-    onOwned(partition);
+    events.onDeliverable(partition);
   }
 }

@@ -1,18 +1,10 @@
 import { ConveyorError, type NodeId } from "../../../base/mod.ts";
 import type { Demand, LogEpoch, Portion, ReplicationInput } from "../core/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
 import { findLog, idOf } from "../../ownership/partition_queue.ts";
-import type { RecordWriter } from "../../store/record_writer.ts";
-import { type Holders, ignoreConveyorError } from "../nodes/holders.ts";
-import type { NodeStart } from "../nodes/node_start.ts";
+import { ignoreConveyorError } from "../nodes/holders.ts";
 import { readCopies } from "./read_copies.ts";
 import { hasAll, packSpan, unpackSpan } from "../nodes/spans.ts";
-
-export type RecordCopiesOptions = NodeParts & {
-  readonly writer: RecordWriter;
-  readonly holders: Holders;
-  readonly start: NodeStart;
-};
+import type { CopyParts } from "../../copy_parts.ts";
 
 export type Sent = Omit<Extract<ReplicationInput, { type: "sent" }>, "type" | "lane">;
 
@@ -24,7 +16,7 @@ export class RecordCopies {
   readonly #listings = new Map<NodeId, string>();
   #hasFailed = false;
 
-  constructor(private readonly options: RecordCopiesOptions) {}
+  constructor(private readonly options: CopyParts) {}
 
   async send(portions: readonly Portion[], demand: Demand): Promise<Sent> {
     const { buffer, writer, holders, start, logger } = this.options;

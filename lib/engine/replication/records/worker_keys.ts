@@ -1,14 +1,8 @@
 import type { NodeId } from "../../../base/mod.ts";
 import { getOwnedPartitions, isInternalSource } from "../../../cluster/state/mod.ts";
-import type { NodeParts } from "../../node_parts.ts";
-import { type Holders, ignoreConveyorError } from "../nodes/holders.ts";
-import type { CopyPlacement } from "../nodes/placement.ts";
+import { ignoreConveyorError } from "../nodes/holders.ts";
 import { sendFinishedKeys } from "./send_keys.ts";
-
-export type WorkerKeysOptions = NodeParts & {
-  readonly holders: Holders;
-  readonly placement: CopyPlacement;
-};
+import type { CopyParts } from "../../copy_parts.ts";
 
 /**
  * Gives voters the idempotency keys of a worker's finished records, which travel with no copy any more. After a
@@ -18,7 +12,7 @@ export class WorkerKeys {
   readonly #served = new Set<NodeId>();
   #isSending = false;
 
-  constructor(private readonly options: WorkerKeysOptions) {}
+  constructor(private readonly options: CopyParts) {}
 
   get isPending(): boolean {
     const { holders, placement } = this.options;
