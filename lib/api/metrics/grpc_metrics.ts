@@ -61,8 +61,7 @@ export class GrpcMetrics {
   }
 
   onCall({ method, code, seconds, isStreaming: streaming }: FinishedCall): void {
-    let codes = this.#calls.get(method);
-    if (codes === undefined) this.#calls.set(method, codes = new Map());
+    const codes = this.#calls.getOrInsertComputed(method, () => new Map());
     const known = codes.get(code);
     if (known === undefined) codes.set(code, { count: 1 });
     else known.count++;

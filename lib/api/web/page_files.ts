@@ -56,9 +56,9 @@ export class PageFiles {
   }
 
   #read(name: FileName): PageFile {
-    const file = this.#files.get(name) ??
-      toPageFile(CONTENT_TYPES[name], readFileSync(`${FOLDER}/${name}`));
-    this.#files.set(name, file);
-    return file;
+    return this.#files.getOrInsertComputed(
+      name,
+      () => toPageFile(CONTENT_TYPES[name], readFileSync(`${FOLDER}/${name}`)),
+    );
   }
 }

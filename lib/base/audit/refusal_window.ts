@@ -50,8 +50,7 @@ export class RefusalWindow {
   }
 
   #countOther(): void {
-    const others = this.#repeated.get("") ?? { refusal: OTHERS, count: 0 };
+    const others = this.#repeated.getOrInsertComputed("", () => ({ refusal: OTHERS, count: 0 }));
     others.count++;
-    this.#repeated.set("", others);
   }
 }

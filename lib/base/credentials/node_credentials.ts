@@ -40,9 +40,7 @@ export function openNodeCredentials(
   const open = (files: CertificateFiles | undefined) => {
     if (files === undefined) return undefined;
     const key = JSON.stringify(files);
-    const certificates = opened.get(key) ?? openCertificates(files, options);
-    opened.set(key, certificates);
-    return certificates;
+    return opened.getOrInsertComputed(key, () => openCertificates(files, options));
   };
   const certificates = { grpc: open(tls.grpc), raft: open(tls.raft), http: open(tls.http) };
   const adminTokenHash = adminToken === undefined ? undefined : openAdminToken(adminToken, options);

@@ -200,10 +200,10 @@ function isCurrent({ validFrom, validTo }: X509Certificate): boolean {
 }
 
 function namesOf(certificate: X509Certificate): Names {
-  const names = NAMES.get(certificate) ??
-    { issuer: issuerOf(certificate.raw), subject: subjectOf(certificate.raw) };
-  NAMES.set(certificate, names);
-  return names;
+  return NAMES.getOrInsertComputed(
+    certificate,
+    () => ({ issuer: issuerOf(certificate.raw), subject: subjectOf(certificate.raw) }),
+  );
 }
 
 export function hasSigned(

@@ -33,9 +33,7 @@ export class SocketOwners {
 
   /** Whether the client of an accepted connection is this user or root. False if its socket is closed. */
   isOwnClient(ends: TcpEnds): boolean {
-    const isOwn = this.#known.get(ends) ?? this.#isOwn(this.#findClient(ends));
-    this.#known.set(ends, isOwn);
-    return isOwn;
+    return this.#known.getOrInsertComputed(ends, () => this.#isOwn(this.#findClient(ends)));
   }
 
   /** Whether a process of another user listens at the address that a connection has dialed. */

@@ -159,9 +159,7 @@ export function findMissingRecords(
   >();
   const entriesOf = (sourceId: string) =>
     pipelines.pipelinesOf(state, publicSourceOf(sourceId)).map((id) => {
-      const entry = found.get(id) ?? { heldBy: new Set(), lostPartitions: 0 };
-      found.set(id, entry);
-      return entry;
+      return found.getOrInsertComputed(id, () => ({ heldBy: new Set(), lostPartitions: 0 }));
     });
   // Every status runs this, so it makes no object per partition.
   for (const { sourceId, partitions } of state.offsets.hasUnsettled ? state.offsets.values() : []) {

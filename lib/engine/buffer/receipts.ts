@@ -54,8 +54,7 @@ export class Receipts {
   }
 
   add(run: RecordRun, entry: RunReceipt): void {
-    const entries = this.#byRun.get(run) ?? [];
-    this.#byRun.set(run, entries);
+    const entries = this.#byRun.getOrInsert(run, []);
     entries.push(entry);
   }
 

@@ -16,9 +16,7 @@ export type HidingStage = {
 const FOUND = new WeakMap<PipelineSpec, readonly HidingStage[]>();
 
 export function hidingStagesOf(spec: PipelineSpec): readonly HidingStage[] {
-  const found = FOUND.get(spec) ?? findHidingStages(spec);
-  FOUND.set(spec, found);
-  return found;
+  return FOUND.getOrInsertComputed(spec, () => findHidingStages(spec));
 }
 
 /** Returns the hiding stages that a record in this stage has yet to pass, also that stage itself. */

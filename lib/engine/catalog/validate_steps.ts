@@ -72,8 +72,7 @@ function describeFindings(
   parent: string,
   severity: Finding["severity"],
 ): string[] {
-  const findings = FINDINGS.get(spec) ?? checkSteps(spec);
-  FINDINGS.set(spec, findings);
+  const findings = FINDINGS.getOrInsertComputed(spec, () => checkSteps(spec));
   const prefix = `${parent}config.`;
   return findings.filter((it) => it.severity === severity && it.path.startsWith(prefix))
     .map(({ path, message }) => `${path.slice(prefix.length)}: ${message}`);

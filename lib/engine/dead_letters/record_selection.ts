@@ -46,8 +46,7 @@ export class RecordSelection {
     this.selectsAll = entries === undefined;
     for (const [rank, entry] of (entries ?? []).entries()) {
       const form = formOf(entry);
-      const named = this.#entries.get(form) ?? new Map<string, RankedEntry>();
-      this.#entries.set(form, named);
+      const named = this.#entries.getOrInsertComputed(form, () => new Map());
       const name = nameOf(form, entry.id, () => entry.checksum);
       if (!named.has(name)) named.set(name, { entry, rank });
     }

@@ -19,8 +19,7 @@ export class BacklogProblems {
       this.#found.delete(backlog);
       return NO_PROBLEMS;
     }
-    const problems = this.#found.get(backlog) ?? new StageProblems(this.clock);
-    this.#found.set(backlog, problems);
+    const problems = this.#found.getOrInsertComputed(backlog, () => new StageProblems(this.clock));
     if (lackOfRoom === undefined) problems.delete("room");
     else problems.set("room", { code: "backpressure", text: lackOfRoom });
     if (unreportedRepeats === 0) problems.delete("moved");

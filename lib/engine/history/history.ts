@@ -214,9 +214,9 @@ export class History {
 
   #openHour(number: number): Hour {
     const { hours } = this.saved;
-    const hour = hours.get(number) ??
-      { number, sampledMs: new Float32Array(MINUTES), values: new Map() };
-    hours.set(number, hour);
-    return hour;
+    return hours.getOrInsertComputed(
+      number,
+      () => ({ number, sampledMs: new Float32Array(MINUTES), values: new Map() }),
+    );
   }
 }

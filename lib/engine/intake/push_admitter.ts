@@ -133,9 +133,10 @@ export class PushAdmitter {
   }
 
   #sourceOfUnnumbered(sourceId: string, { unnumberedSources }: PendingWrite): string {
-    const stored = unnumberedSources.get(sourceId) ?? this.placement.sourceOfUnnumbered(sourceId);
-    unnumberedSources.set(sourceId, stored);
-    return stored;
+    return unnumberedSources.getOrInsertComputed(
+      sourceId,
+      () => this.placement.sourceOfUnnumbered(sourceId),
+    );
   }
 
   /** Returns the result for the first records of the range; undefined if they can't be admitted now. */

@@ -354,8 +354,7 @@ export class PushRouter {
 
   /** A new owner doesn't know what the source has sent to the last one, unless all of it is committed. */
   #checkEpoch(id: PartitionId, epoch: Revision, resumed: ResumedOffsets): void {
-    let starts = this.#starts.get(resumed);
-    if (starts === undefined) this.#starts.set(resumed, starts = new Map());
+    const starts = this.#starts.getOrInsertComputed(resumed, () => new Map());
     const key = partitionKey(id);
     const start = starts.get(key);
     const offset = resumed.get(id.partition) ?? 0n;

@@ -118,8 +118,8 @@ export class LocalProblems {
     const failures = known !== undefined && lastAt - known.lastAt < this.options.quietMs
       ? { ...known, total, lastAt }
       : { before: known?.total ?? 0, total, since, lastAt };
-    const ofPipeline = this.#failures.get(pipelineId) ?? new Map<string, Failures>();
-    this.#failures.set(pipelineId, ofPipeline.set(stageId, failures));
+    const ofPipeline = this.#failures.getOrInsertComputed(pipelineId, () => new Map());
+    ofPipeline.set(stageId, failures);
     return failures;
   }
 }

@@ -17,8 +17,7 @@ export class Waiters {
   }
 
   add(log: LogId, waiter: Waiter): void {
-    const waiting = this.#logs.get(log) ?? { queue: new Queue<Waiter>() };
-    this.#logs.set(log, waiting);
+    const waiting = this.#logs.getOrInsertComputed(log, () => ({ queue: new Queue<Waiter>() }));
     waiting.queue.push(waiter);
     waiting.onSlow = waiter.onSlow ?? waiting.onSlow;
   }

@@ -67,8 +67,7 @@ export class BatchRouter {
       const { stageId, records, place, error: given } = entry;
       const placement = findPlacement(identities, stageId, place);
       if (place !== undefined) {
-        const replays: Replays = this.#replays.get(batch) ?? new Map();
-        this.#replays.set(batch, replays);
+        const replays = this.#replays.getOrInsertComputed(batch, () => new Map());
         for (const index of records.indexes) replays.set(index, { ...placement, place });
       }
       if (!("path" in placement)) {
@@ -207,8 +206,7 @@ export class BatchRouter {
       }
       found.forEach((targets, n) =>
         targets.forEach((target, at) => {
-          const own = chosen.get(target) ?? { positions: [], parts: [] };
-          chosen.set(target, own);
+          const own = chosen.getOrInsertComputed(target, () => ({ positions: [], parts: [] }));
           own.positions.push(first + n);
           own.parts.push(routes.branchPart(targets, at));
         })
@@ -230,8 +228,7 @@ export class BatchRouter {
 
   #add(stageId: string, target: string, records: RecordList, { next, replays }: Routing): void {
     if (records.length === 0) return;
-    const counts = this.sentCounts.get(stageId) ?? new Map<string, number>();
-    this.sentCounts.set(stageId, counts);
+    const counts = this.sentCounts.getOrInsertComputed(stageId, () => new Map());
     const sent = replays === undefined
       ? records
       : records.filter((index) => isOnPath(replays.get(index), stageId, target));

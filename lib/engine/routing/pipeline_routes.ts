@@ -181,8 +181,7 @@ function groupByPriority(rules: readonly RoutingRule[]): Route[][] {
   const groups = new Map<number, Route[]>();
   for (const { condition, targetStages, priority } of rules) {
     const matches = compileMatcher(condition);
-    const group = groups.get(priority) ?? [];
-    groups.set(priority, group);
+    const group = groups.getOrInsert(priority, []);
     for (const target of targetStages) group.push({ matches, target });
   }
   return [...groups].sort(([a], [b]) => b - a).map(([, group]) => group);

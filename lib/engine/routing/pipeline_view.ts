@@ -116,8 +116,8 @@ export class PipelineView {
     this.#pipelines.set(spec.id, { spec, routes });
     if (spec.nodeId > 0) this.#fixedCount++;
     for (const name of sourceNamesOf(spec)) {
-      const readers = this.#bySourceName.get(name) ?? new Map();
-      this.#bySourceName.set(name, readers.set(spec.id, routes));
+      const readers = this.#bySourceName.getOrInsertComputed(name, () => new Map());
+      readers.set(spec.id, routes);
     }
   }
 

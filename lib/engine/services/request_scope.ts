@@ -14,8 +14,7 @@ export function findRequestScope(
 ): string | undefined {
   const { spec, createdAt = 0 } = pipelines.get(pipelineId) ?? {};
   if (spec === undefined) return undefined;
-  const identities = IDENTITIES.get(spec) ?? identitiesOf(spec);
-  IDENTITIES.set(spec, identities);
+  const identities = IDENTITIES.getOrInsertComputed(spec, () => identitiesOf(spec));
   // Such a job creates its pipeline in each run, and a run after a failure repeats the requests.
   const input = mode.kind === "whole_job"
     ? spec.stages.filter(({ stageType }) => stageType === "source").map((it) => definitionOf(it))

@@ -11,8 +11,7 @@ export class DeadLetterIndex {
   readonly #givenAway = new Set<number>();
 
   add(partition: Partition, sequence: bigint, key: DeadLetterKey): void {
-    let keys = this.#keys.get(partition);
-    if (keys === undefined) this.#keys.set(partition, keys = new Map());
+    const keys = this.#keys.getOrInsertComputed(partition, () => new Map());
     const known = keys.get(sequence);
     if (known === undefined) keys.set(sequence, [key]);
     else known.push(key);

@@ -182,8 +182,7 @@ export async function recoverRecords(
       if (copy !== undefined) return void copies.push({ ...copy, position, bytes: payloadBytes });
       const { audienceId, id, isWithinTransaction } = decodeItemHead(head);
       const partition = buffer.source(id.sourceId).partition(id.partition);
-      const lists = records.get(partition) ?? [];
-      records.set(partition, lists);
+      const lists = records.getOrInsert(partition, []);
       const list = addRecord(lists, audienceId, position, id, state, payloadBytes);
       if (isWithinTransaction) list.withinTransactions.push(list.sizes.length - 1);
       if (isInternalSource(id.sourceId)) list.keys.push(toBinaryString(id.key));

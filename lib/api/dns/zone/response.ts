@@ -91,16 +91,15 @@ function flagsOf(query: Query, rcode: Rcode, mustRetry: boolean): number {
 function optRecord(rcode: Rcode, queryFlags: number): Uint8Array {
   const extendedRcode = RCODES[rcode] >> 4;
   const flags = queryFlags & packets.DNSSEC_OK;
-  const bytes = optRecords.get(extendedRcode | flags) ?? encodeRecord({
-    name: ".",
-    type: "OPT",
-    udpPayloadSize: DNS_LIMITS.queryBytes,
-    extendedRcode,
-    ednsVersion: 0,
-    flags,
-    flag_do: flags !== 0,
-    options: [],
-  });
-  optRecords.set(extendedRcode | flags, bytes);
-  return bytes;
+  return optRecords.getOrInsertComputed(extendedRcode | flags, () =>
+    encodeRecord({
+      name: ".",
+      type: "OPT",
+      udpPayloadSize: DNS_LIMITS.queryBytes,
+      extendedRcode,
+      ednsVersion: 0,
+      flags,
+      flag_do: flags !== 0,
+      options: [],
+    }));
 }

@@ -47,10 +47,10 @@ export class ServiceRecords {
   }
 
   ofType(type: "A" | "AAAA" | "SRV"): readonly EncodedRecord[] {
-    const records = this.#encoded.get(type) ??
-      (type === "SRV" ? this.#encodeSrv() : this.#encodeAddresses(type === "A" ? 4 : 6));
-    this.#encoded.set(type, records);
-    return records;
+    return this.#encoded.getOrInsertComputed(
+      type,
+      () => (type === "SRV" ? this.#encodeSrv() : this.#encodeAddresses(type === "A" ? 4 : 6)),
+    );
   }
 
   #add(instance: Service): void {

@@ -38,13 +38,12 @@ export function sidecarWatchHandler(
   // All watches get the same item for a change, and so share its message.
   const messages = new WeakMap<SidecarItem, Buffer>();
   const encode = (item: SidecarItem): Buffer => {
-    const message = messages.get(item) ?? withoutPool(encodeResponse(method, {
-      sidecar: item.type === "changed" ? toSidecarInfo(item.sidecar, item.assignments) : null,
-      removed_id: item.type === "removed" ? item.sidecarId : "",
-      revision: item.revision,
-    }));
-    messages.set(item, message);
-    return message;
+    return messages.getOrInsertComputed(item, () =>
+      withoutPool(encodeResponse(method, {
+        sidecar: item.type === "changed" ? toSidecarInfo(item.sidecar, item.assignments) : null,
+        removed_id: item.type === "removed" ? item.sidecarId : "",
+        revision: item.revision,
+      })));
   };
   return (_request, stream) => {
     const session = new WatchSession(encode, context, stream, "sidecars");

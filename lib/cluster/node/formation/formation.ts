@@ -196,8 +196,7 @@ class Formation {
     }
     const problem = this.#problemOf(other.address, other);
     if (problem !== undefined) {
-      const count = this.#rejectionCounts.get(other.address) ?? 0;
-      this.#rejectionCounts.set(other.address, count);
+      this.#rejectionCounts.getOrInsert(other.address, 0);
       throw new ConveyorError("failed_precondition", problem);
     }
     const previous = this.#introductions.get(other.address);

@@ -38,8 +38,8 @@ export class AssignmentHub {
     const sidecar = this.applier.state.sidecars.get(sidecarId);
     if (sidecar === undefined) throw notRegistered(sidecarId);
     const watcher = { listener, endpoint: sidecar.endpoint, sent: new Map() };
-    const watchers = this.#watchers.get(sidecarId) ?? new Set();
-    this.#watchers.set(sidecarId, watchers.add(watcher));
+    const watchers = this.#watchers.getOrInsertComputed(sidecarId, () => new Set());
+    watchers.add(watcher);
     // Later, so that the caller can cancel the watch from the first call of `next`.
     queueMicrotask(() => this.#sendMissing(sidecarId, watcher));
     return () => this.#remove(sidecarId, watcher);

@@ -44,8 +44,7 @@ export class WatermarkTable implements ReadonlyWatermarkTable {
   put(sourceId: string, partition: number, watermark: Watermark): void {
     const previous = this.#table.get(sourceId)?.get(partition);
     this.#table.put(sourceId, partition, watermark);
-    const ranking = this.#rankings.get(sourceId) ?? new Ranking();
-    this.#rankings.set(sourceId, ranking);
+    const ranking = this.#rankings.getOrInsertComputed(sourceId, () => new Ranking());
     if (previous !== undefined) ranking.remove({ partition, ...previous });
     ranking.add({ partition, ...watermark });
   }

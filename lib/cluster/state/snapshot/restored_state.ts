@@ -133,8 +133,8 @@ function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRe
         .filter((nodeId) => nodeId !== recordsOf && !hasCopies(nodeId))
         .map((nodeId) => ({ nodeId, afterOffset }));
       if (lost.length === 0) continue;
-      const ofSource = losses.get(sourceId) ?? new Map<number, readonly LostRecords[]>();
-      losses.set(sourceId, ofSource.set(partition, [...ofSource.get(partition) ?? [], ...lost]));
+      const ofSource = losses.getOrInsertComputed(sourceId, () => new Map());
+      ofSource.set(partition, [...ofSource.get(partition) ?? [], ...lost]);
     }
   }
   const lost: FrozenSource<readonly LostRecords[]>[] = [...losses]

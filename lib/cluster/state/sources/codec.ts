@@ -206,16 +206,11 @@ export class OwnershipReader {
     const epoch = record.integer();
     const earlier = c.rest(NODE).read(record);
     const key = `${owner}/${epoch}/${earlier}`;
-    let ownership = this.#known.get(key);
-    if (ownership === undefined) {
-      ownership = {
-        owner: owner === 0 ? undefined : nodeId(owner),
-        epoch,
-        earlier: earlier.length === 0 ? NEVER_OWNED.earlier : earlier,
-      };
-      this.#known.set(key, ownership);
-    }
-    return ownership;
+    return this.#known.getOrInsertComputed(key, () => ({
+      owner: owner === 0 ? undefined : nodeId(owner),
+      epoch,
+      earlier: earlier.length === 0 ? NEVER_OWNED.earlier : earlier,
+    }));
   }
 
   withVoterMark(ownership: Ownership, onVotersAt: number): Ownership {
@@ -248,15 +243,13 @@ export class OwnershipReader {
     ].join(
       "/",
     );
-    const whole = this.#known.get(key) ?? {
+    return this.#known.getOrInsertComputed(key, () => ({
       ...ownership,
       ...(since !== undefined &&
         { copies: withExcused({ since, ...(markedAt !== undefined && { markedAt }) }, excused) }),
       ...(generation !== undefined && { generation }),
       ...(firstGeneration !== undefined && { firstGeneration }),
       ...(resetAt !== undefined && { resetAt }),
-    };
-    this.#known.set(key, whole);
-    return whole;
+    }));
   }
 }

@@ -11,8 +11,7 @@ export function changedStates(
     for (let id = blockIdOf(position); positionOf(id, 0) < position + count; id++) {
       const block = blocks.get(id);
       if (block === undefined) continue;
-      const states = after.get(block) ?? block.states.slice();
-      after.set(block, states);
+      const states = after.getOrInsertComputed(block, () => block.states.slice());
       const from = position - positionOf(id, 0);
       const to = Math.min(from + count, states.length);
       // A finished item stays finished.

@@ -164,10 +164,10 @@ export class RegistryClient {
   }
 
   #clientFor({ origin: url }: URL): HttpClient {
-    const client = this.#clients.get(url) ??
-      new HttpClient({ url, tls: this.options.tls, tlsPath: "registry.tls" });
-    this.#clients.set(url, client);
-    return client;
+    return this.#clients.getOrInsertComputed(
+      url,
+      () => new HttpClient({ url, tls: this.options.tls, tlsPath: "registry.tls" }),
+    );
   }
 }
 

@@ -65,8 +65,7 @@ export function connectPayload(json: string): Decoded {
     return { json, type: undefined };
   }
   if (CONVERSIONS.size >= MAX_CONVERSIONS) CONVERSIONS.clear();
-  const conversion = CONVERSIONS.get(schema) ?? compile(JSON.parse(schema), 0);
-  CONVERSIONS.set(schema, conversion);
+  const conversion = CONVERSIONS.getOrInsertComputed(schema, () => compile(JSON.parse(schema), 0));
   return { json: apply(conversion, payload), type: conversion.type };
 }
 

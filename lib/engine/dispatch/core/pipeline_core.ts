@@ -390,9 +390,7 @@ export class PipelineCore<R extends Item> {
   }
 
   #healthOf(stageId: string): StageHealth {
-    const health = this.#healths.get(stageId) ?? new StageHealth();
-    this.#healths.set(stageId, health);
-    return health;
+    return this.#healths.getOrInsertComputed(stageId, () => new StageHealth());
   }
 
   #endCallWork({ jobs }: Call<R>): void {

@@ -259,8 +259,7 @@ export class LetterAdoption {
       this.#silentSince.delete(id);
       return response;
     } catch (error) {
-      const since = this.#silentSince.get(id) ?? clock.monotonic();
-      this.#silentSince.set(id, since);
+      const since = this.#silentSince.getOrInsertComputed(id, () => clock.monotonic());
       if (clock.monotonic() - since < COPY_LIMITS.absenceMs) throw error;
       if (await this.#isHealthy(id)) throw error;
       return undefined;

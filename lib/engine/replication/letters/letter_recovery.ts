@@ -52,8 +52,7 @@ export class LetterRecovery {
     const errors: unknown[] = [];
     for (const id of holders.all) {
       if (this.#asked.has(id)) continue;
-      const known = this.#absent.get(id) ?? writer.lastDeadLetter;
-      this.#absent.set(id, known);
+      const known = this.#absent.getOrInsert(id, writer.lastDeadLetter);
       if (health.isGone(id)) continue;
       try {
         const count = await this.#takeFrom(id, known);

@@ -254,8 +254,7 @@ export class CopyStore {
   }
 
   #add(copy: StoredCopy): void {
-    const copies = this.#copies.get(partitionKey(copy)) ?? [];
-    this.#copies.set(partitionKey(copy), copies);
+    const copies = this.#copies.getOrInsert(partitionKey(copy), []);
     copies.splice(copies.findLastIndex(({ last }) => last <= copy.last) + 1, 0, copy);
   }
 
