@@ -23,9 +23,8 @@ const FUTURE_COMMAND: readonly Change[] = [
   [
     "lib/cluster/state/command.ts",
     "} as const satisfies",
-    'future_register: "registrationId" } as const satisfies',
+    'future_register: { number: 200, result: "registrationId" } } as const satisfies',
   ],
-  ["lib/cluster/state/command_codec.ts", "  register: 0,", "  register: 0, future_register: 200,"],
   [
     "lib/cluster/state/command_codec.ts",
     "  ...TOKEN_COMMANDS,\n",

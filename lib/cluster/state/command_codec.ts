@@ -5,7 +5,7 @@
  */
 import { ConveyorError, FatalError, type Millis, STATE_LIMITS } from "../../base/mod.ts";
 import { CHECKPOINT_COMMANDS } from "./checkpoints/codec.ts";
-import type { Command, CommandType, StampedCommand } from "./command.ts";
+import { type Command, COMMAND_TYPES, type CommandType, type StampedCommand } from "./command.ts";
 import { FEATURE_COMMANDS } from "./features/codec.ts";
 import { GROUP_COMMANDS } from "./groups/codec.ts";
 import { PROBLEM_COMMANDS } from "./problems/codec.ts";
@@ -29,70 +29,10 @@ const FORMAT_VERSION = 1;
 const STAMP_OFFSET = 1;
 const RECORD_OFFSET = 9;
 
-/** Stored in logs: never change a number. A new type gets the next one. */
-const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
-  register: 0,
-  deregister: 1,
-  report_health: 2,
-  expire_lease: 3,
-  renew_lease: 4,
-  remove_expired_service: 5,
-  commit_offset: 6,
-  commit_group_offset: 7,
-  report_watermark: 8,
-  stage_checkpoint: 9,
-  save_checkpoint: 10,
-  drop_upload: 11,
-  drain_service: 12,
-  end_drain: 13,
-  join_group: 14,
-  leave_group: 15,
-  acknowledge_revokes: 16,
-  rebalance_group: 17,
-  create_pipeline: 18,
-  update_pipeline: 19,
-  delete_pipeline: 20,
-  set_pipeline_enabled: 21,
-  register_sidecar: 22,
-  deregister_sidecar: 23,
-  report_sidecar: 24,
-  expire_sidecar_lease: 25,
-  renew_sidecar_lease: 26,
-  remove_sidecar: 27,
-  claim_partitions: 28,
-  commit_partition_offsets: 29,
-  settle_partitions: 30,
-  release_partitions: 31,
-  reset_partition_offset: 32,
-  forget_node: 33,
-  clear_lost: 34,
-  delete_offsets: 35,
-  delete_checkpoint: 36,
-  pause_pipeline: 37,
-  resume_pipeline: 38,
-  restore_state: 39,
-  set_copies: 40,
-  report_presence: 41,
-  add_notice: 42,
-  dismiss_notices: 43,
-  stamp_disk: 44,
-  enroll_worker: 45,
-  confirm_worker: 46,
-  count_repeats: 50,
-  create_token: 60,
-  revoke_token: 61,
-  raise_feature_version: 70,
-  age_state: 80,
-  delete_group_offsets: 81,
-  retire_partitions: 82,
-  evict_member: 83,
-  keep_losses: 90,
-  dismiss_losses: 91,
-  update_alerts: 92,
-};
-
-const TYPES = new Map(
-  Object.keys(TYPE_NUMBERS).filter(isCommandType).map((type) => [TYPE_NUMBERS[type], type]),
+const TYPES = new Map<number, CommandType>(
+  Object.keys(COMMAND_TYPES).filter(isCommandType).map((
+    type,
+  ) => [COMMAND_TYPES[type].number, type]),
 );
 
 const FIELDS: CommandCodecs<Command> = {
@@ -192,11 +132,11 @@ function packCommand<T extends CommandType>(
   type: T,
   command: ByType<Command>[T],
 ): readonly Packed[] {
-  return packed(FIELDS[type], command, TYPE_NUMBERS[type]);
+  return packed(FIELDS[type], command, COMMAND_TYPES[type].number);
 }
 
 function isCommandType(name: string): name is CommandType {
-  return Object.hasOwn(TYPE_NUMBERS, name);
+  return Object.hasOwn(COMMAND_TYPES, name);
 }
 
 function isTime(at: Millis): boolean {
