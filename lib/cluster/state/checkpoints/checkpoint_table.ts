@@ -22,14 +22,10 @@ export type CheckpointUpload = {
   readonly updatedAt: Millis;
 };
 
-export interface ReadonlyCheckpointTable {
-  readonly size: number;
-  /** Estimated size of all checkpoints and uploads, limited by `CHECKPOINT_LIMITS.totalBytes`. */
-  readonly memoryBytes: number;
-  get(serviceId: string): Checkpoint | undefined;
-  /** In code-unit order of the service ids. */
-  startingAt(serviceId: string): Iterable<Checkpoint>;
-}
+export type ReadonlyCheckpointTable = Pick<
+  CheckpointTable,
+  "size" | "memoryBytes" | "get" | "startingAt"
+>;
 
 export type FrozenCheckpoints = {
   /** In code-unit order of the service ids. */
@@ -39,7 +35,7 @@ export type FrozenCheckpoints = {
 };
 
 /** Checkpoints by service, and uploads. No change takes O(n). */
-export class CheckpointTable implements ReadonlyCheckpointTable {
+export class CheckpointTable {
   readonly #byService = new Map<string, Checkpoint>();
   readonly #sorted = new SortedRecords<Checkpoint>((checkpoint) => checkpoint.serviceId);
   /** The longest idle first. */
@@ -50,6 +46,7 @@ export class CheckpointTable implements ReadonlyCheckpointTable {
     return this.#byService.size;
   }
 
+  /** Estimated size of all checkpoints and uploads, limited by `CHECKPOINT_LIMITS.totalBytes`. */
   get memoryBytes(): number {
     return this.#memoryBytes;
   }
@@ -58,6 +55,7 @@ export class CheckpointTable implements ReadonlyCheckpointTable {
     return this.#byService.get(serviceId);
   }
 
+  /** In code-unit order of the service ids. */
   startingAt(serviceId: string): Iterable<Checkpoint> {
     return this.#sorted.startingAt(serviceId);
   }

@@ -10,15 +10,10 @@ import type { FrozenSource } from "../checkpoints/partition_table.ts";
 
 export type GroupOffsets = { readonly groupId: string; readonly offsets: ReadonlyOffsetTable };
 
-export interface ReadonlyGroupOffsetTable {
-  /** Estimated. */
-  readonly memoryBytes: number;
-  /** Undefined for a group that has committed nothing. */
-  get(groupId: string): ReadonlyOffsetTable | undefined;
-  /** In code-unit order of the group ids. */
-  values(): Iterable<GroupOffsets>;
-  startingAt(groupId: string): Iterable<GroupOffsets>;
-}
+export type ReadonlyGroupOffsetTable = Pick<
+  GroupOffsetTable,
+  "memoryBytes" | "get" | "values" | "startingAt"
+>;
 
 export type FrozenGroupOffsets = {
   readonly groupId: string;
@@ -28,19 +23,22 @@ export type FrozenGroupOffsets = {
 type MutableOffsets = { readonly groupId: string; readonly offsets: OffsetTable };
 
 /** Offsets outlive the members of their group. */
-export class GroupOffsetTable implements ReadonlyGroupOffsetTable {
+export class GroupOffsetTable {
   readonly #byId = new Map<string, MutableOffsets>();
   readonly #sorted = new SortedRecords<MutableOffsets>((group) => group.groupId);
   #memoryBytes = 0;
 
+  /** Estimated. */
   get memoryBytes(): number {
     return this.#memoryBytes;
   }
 
+  /** Undefined for a group that has committed nothing. */
   get(groupId: string): ReadonlyOffsetTable | undefined {
     return this.#byId.get(groupId)?.offsets;
   }
 
+  /** In code-unit order of the group ids. */
   values(): Iterable<GroupOffsets> {
     return this.#sorted;
   }

@@ -3,25 +3,15 @@ import type { ConsumerGroup, ConsumerGroupMember } from "./group.ts";
 import { nextRebalanceStep } from "./rebalance.ts";
 import { listTimedRevokes, type TimedRevoke } from "./timed_revokes.ts";
 
-export interface ReadonlyGroupTable {
-  readonly size: number;
-  /** The sum of `countEntries` over all groups. */
-  readonly entryCount: number;
-  get(groupId: string): ConsumerGroup | undefined;
-  /** In code-unit order of the ids. */
-  values(): Iterable<ConsumerGroup>;
-  /** The groups that the service is a member of, in code-unit order. */
-  groupIdsOf(serviceId: string): readonly string[];
-  /** Ids of the groups for which a `rebalance_group` command would take a step. */
-  readonly rebalancing: ReadonlySet<string>;
-  /** By group id, for the groups that have any. */
-  readonly timedRevokes: ReadonlyMap<string, readonly TimedRevoke[]>;
-}
+export type ReadonlyGroupTable = Pick<
+  GroupTable,
+  "size" | "entryCount" | "get" | "values" | "groupIdsOf" | "rebalancing" | "timedRevokes"
+>;
 
 const NO_GROUPS: readonly string[] = [];
 
 /** The consumer groups with their indexes. No change takes O(n). */
-export class GroupTable implements ReadonlyGroupTable {
+export class GroupTable {
   readonly #byId = new Map<string, ConsumerGroup>();
   readonly #sorted = new SortedRecords<ConsumerGroup>((group) => group.groupId);
   readonly #groupIdsByService = new Map<string, readonly string[]>();
@@ -33,14 +23,17 @@ export class GroupTable implements ReadonlyGroupTable {
     return this.#byId.size;
   }
 
+  /** The sum of `countEntries` over all groups. */
   get entryCount(): number {
     return this.#entryCount;
   }
 
+  /** Ids of the groups for which a `rebalance_group` command would take a step. */
   get rebalancing(): ReadonlySet<string> {
     return this.#rebalancing;
   }
 
+  /** By group id, for the groups that have any. */
   get timedRevokes(): ReadonlyMap<string, readonly TimedRevoke[]> {
     return this.#timedRevokes;
   }
@@ -49,6 +42,7 @@ export class GroupTable implements ReadonlyGroupTable {
     return this.#byId.get(groupId);
   }
 
+  /** In code-unit order of the ids. */
   values(): Iterable<ConsumerGroup> {
     return this.#sorted;
   }
@@ -57,6 +51,7 @@ export class GroupTable implements ReadonlyGroupTable {
     return this.#sorted.toArray();
   }
 
+  /** The groups that the service is a member of, in code-unit order. */
   groupIdsOf(serviceId: string): readonly string[] {
     return this.#groupIdsByService.get(serviceId) ?? NO_GROUPS;
   }

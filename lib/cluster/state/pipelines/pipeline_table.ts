@@ -3,23 +3,14 @@ import { isExactlyOnce } from "../../../model/pipeline/mod.ts";
 import { SortedRecords } from "../collections/sorted_records.ts";
 import type { Pipeline } from "./pipeline.ts";
 
-export interface ReadonlyPipelineTable {
-  readonly size: number;
-  /** Estimated. */
-  readonly memoryBytes: number;
-  /** Incremented by every change, also of a pause. */
-  readonly changeCount: number;
-  readonly hasExactlyOnce: boolean;
-  /** The ids that were stored since this `changeCount`. Undefined after a removal, or after too many changes. */
-  storedSince(changeCount: number): readonly string[] | undefined;
-  get(pipelineId: string): Pipeline | undefined;
-  /** In code-unit order of the ids. */
-  values(): Iterable<Pipeline>;
-}
+export type ReadonlyPipelineTable = Pick<
+  PipelineTable,
+  "size" | "memoryBytes" | "changeCount" | "hasExactlyOnce" | "storedSince" | "get" | "values"
+>;
 
 const RECENT_CHANGES = 1_024;
 
-export class PipelineTable implements ReadonlyPipelineTable {
+export class PipelineTable {
   readonly #byId = new Map<string, Pipeline>();
   readonly #sorted = new SortedRecords<Pipeline>(({ spec }) => spec.id);
 
@@ -33,10 +24,12 @@ export class PipelineTable implements ReadonlyPipelineTable {
     return this.#byId.size;
   }
 
+  /** Estimated. */
   get memoryBytes(): number {
     return this.#memoryBytes;
   }
 
+  /** Incremented by every change, also of a pause. */
   get changeCount(): number {
     return this.#changeCount;
   }
@@ -45,6 +38,7 @@ export class PipelineTable implements ReadonlyPipelineTable {
     return this.#exactlyOnce.size > 0;
   }
 
+  /** The ids that were stored since this `changeCount`. Undefined after a removal, or after too many changes. */
   storedSince(changeCount: number): readonly string[] | undefined {
     const start = this.#recent.length - (this.#changeCount - changeCount);
     return start < 0 ? undefined : this.#recent.slice(start);
@@ -54,6 +48,7 @@ export class PipelineTable implements ReadonlyPipelineTable {
     return this.#byId.get(pipelineId);
   }
 
+  /** In code-unit order of the ids. */
   values(): Iterable<Pipeline> {
     return this.#sorted;
   }

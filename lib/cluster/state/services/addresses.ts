@@ -36,18 +36,10 @@ export function isSameAddress(a: Endpoint, b: Endpoint): boolean {
   return a.port === b.port && normalizeHost(a.host) === normalizeHost(b.host);
 }
 
-export interface ReadonlyAddressIndex {
-  /**
-   * The older registrations at the address of `service` that must not get its calls. Its replicas are among them
-   * only if a pipeline selects among instances. O(log n) plus the result.
-   */
-  findDisplaced(service: Service, pipelines: ReadonlyPipelineTable): Service[];
-  /** A newer registration with another name at the address of `service`. */
-  findSuccessor(service: Service): Service | undefined;
-}
+export type ReadonlyAddressIndex = Pick<AddressIndex, "findDisplaced" | "findSuccessor">;
 
 /** The services whose lease has not expired, by address. */
-export class AddressIndex implements ReadonlyAddressIndex {
+export class AddressIndex {
   readonly #sorted = new SortedRecords<Service, AddressKey>((service) => service, isLess);
 
   add(service: Service): void {
@@ -58,6 +50,10 @@ export class AddressIndex implements ReadonlyAddressIndex {
     if (isIndexed(service)) this.#sorted.remove(service);
   }
 
+  /**
+   * The older registrations at the address of `service` that must not get its calls. Its replicas are among them
+   * only if a pipeline selects among instances. O(log n) plus the result.
+   */
   findDisplaced(service: Service, pipelines: ReadonlyPipelineTable): Service[] {
     const { addressHash, name, serviceType, groupId, version } = service;
     if (addressHash === NO_ADDRESS) return [];
@@ -73,6 +69,7 @@ export class AddressIndex implements ReadonlyAddressIndex {
     return found.filter((other) => isDisplacedBy(other, service));
   }
 
+  /** A newer registration with another name at the address of `service`. */
   findSuccessor(service: Service): Service | undefined {
     const { addressHash, name } = service;
     return this.#sorted.range(startOf(addressHash), startOf(addressHash + 1))

@@ -4,30 +4,24 @@ import type { Service } from "./service.ts";
 import { type ServiceCount, ServiceCounts } from "./service_counts.ts";
 import type { ServiceRecord } from "./service_record.ts";
 
-export interface ReadonlyServiceTable {
-  readonly size: number;
-  readonly addresses: ReadonlyAddressIndex;
-  get(serviceId: string): Service | undefined;
-  /** In code-unit order of the ids. */
-  values(): Iterable<Service>;
-  /** A copy of `values`. O(n), but copies only pointers. */
-  toArray(): Service[];
-  /** By type and health, including counts that have dropped to 0. */
-  counts(): ServiceCount[];
-  /** Estimated memory size of all services. */
-  readonly memoryBytes: number;
-  /** Incremented by every change, which invalidates caches of services. */
-  readonly changeCount: number;
-  /** In code-unit order of the ids. */
-  findByName(name: string): Service[];
-  /** In order of names and ids, from this name on. */
-  startingAtName(name: string): Iterable<Service>;
-}
+export type ReadonlyServiceTable =
+  & Pick<ServiceTable, "size" | "addresses" | "counts" | "memoryBytes" | "changeCount">
+  & {
+    get(serviceId: string): Service | undefined;
+    /** In code-unit order of the ids. */
+    values(): Iterable<Service>;
+    /** A copy of `values`. O(n), but copies only pointers. */
+    toArray(): Service[];
+    /** In code-unit order of the ids. */
+    findByName(name: string): Service[];
+    /** In order of names and ids, from this name on. */
+    startingAtName(name: string): Iterable<Service>;
+  };
 
 type NameKey = Pick<Service, "name" | "serviceId">;
 
 /** The registered services with their indexes. No change takes O(n). */
-export class ServiceTable implements ReadonlyServiceTable {
+export class ServiceTable {
   /** For heartbeats, which look up a service each: several times as fast as a binary search. */
   readonly #byId = new Map<string, ServiceRecord>();
   readonly #sorted = new SortedRecords<ServiceRecord>((service) => service.serviceId);
@@ -52,14 +46,17 @@ export class ServiceTable implements ReadonlyServiceTable {
     return this.#sorted;
   }
 
+  /** By type and health, including counts that have dropped to 0. */
   counts(): ServiceCount[] {
     return this.#counts.values();
   }
 
+  /** Estimated memory size of all services. */
   get memoryBytes(): number {
     return this.#counts.memoryBytes;
   }
 
+  /** Incremented by every change, which invalidates caches of services. */
   get changeCount(): number {
     return this.#changeCount;
   }

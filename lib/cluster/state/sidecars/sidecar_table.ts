@@ -4,19 +4,10 @@ import type { PlannedPipeline } from "./assignment_planner.ts";
 import { AssignmentTable, type StoredAssignment } from "./assignment_table.ts";
 import type { AssignmentChange, PipelineAssignment, Sidecar } from "./sidecar.ts";
 
-export interface ReadonlySidecarTable {
-  readonly size: number;
-  get(sidecarId: string): Sidecar | undefined;
-  /** In code-unit order of the ids. */
-  values(): Iterable<Sidecar>;
-  /** In code-unit order of the pipeline ids. */
-  assignmentsOf(sidecarId: string): PipelineAssignment[];
-  assignment(sidecarId: string, pipelineId: string): PipelineAssignment | undefined;
-  /** The sidecars that an enabled pipeline is assigned to, in code-unit order. */
-  assignedSidecarIds(pipelineId: string): string[];
-  /** True if any sidecar hosts stages with this key for others. */
-  isHosted(stageKey: string): boolean;
-}
+export type ReadonlySidecarTable = Pick<
+  SidecarTable,
+  "size" | "get" | "values" | "assignmentsOf" | "assignment" | "assignedSidecarIds" | "isHosted"
+>;
 
 export type FrozenSidecar = {
   readonly sidecar: Sidecar;
@@ -25,7 +16,7 @@ export type FrozenSidecar = {
 };
 
 /** The registered sidecars and their assignments. */
-export class SidecarTable implements ReadonlySidecarTable {
+export class SidecarTable {
   readonly #byId = new Map<string, Sidecar>();
   readonly #sorted = new SortedRecords<Sidecar>((sidecar) => sidecar.sidecarId);
   readonly #assignments = new AssignmentTable();
@@ -38,6 +29,7 @@ export class SidecarTable implements ReadonlySidecarTable {
     return this.#byId.get(sidecarId);
   }
 
+  /** In code-unit order of the ids. */
   values(): Iterable<Sidecar> {
     return this.#sorted;
   }
@@ -49,6 +41,7 @@ export class SidecarTable implements ReadonlySidecarTable {
     }));
   }
 
+  /** In code-unit order of the pipeline ids. */
   assignmentsOf(sidecarId: string): PipelineAssignment[] {
     return this.#assignments.assignmentsOf(sidecarId);
   }
@@ -57,10 +50,12 @@ export class SidecarTable implements ReadonlySidecarTable {
     return this.#assignments.assignment(sidecarId, pipelineId);
   }
 
+  /** The sidecars that an enabled pipeline is assigned to, in code-unit order. */
   assignedSidecarIds(pipelineId: string): string[] {
     return this.#assignments.assignedSidecarIds(pipelineId);
   }
 
+  /** True if any sidecar hosts stages with this key for others. */
   isHosted(stageKey: string): boolean {
     return this.#assignments.isHosted(stageKey);
   }

@@ -20,22 +20,17 @@ export type FrozenTombstones = {
   readonly replays: readonly (readonly [NodeId, readonly FinishedReplays[]])[];
 };
 
-export interface ReadonlyTombstones {
-  /** The revision of the last deletion of its offset; 0 if none is known. */
-  deletedAt(sourceId: string, partition: number): Revision;
-  /** Ascending. */
-  replaysOf(nodeId: NodeId): readonly FinishedReplays[];
-  isReplayed(nodeId: NodeId, position: number, failedAt: Millis): boolean;
-}
+export type ReadonlyTombstones = Pick<Tombstones, "deletedAt" | "replaysOf" | "isReplayed">;
 
 /** Deletions, and spans of each node. The oldest are forgotten. */
 const MAX_ENTRIES = 1_000;
 
 /** What is finished, but can come back from a copy or an older disk. */
-export class Tombstones implements ReadonlyTombstones {
+export class Tombstones {
   readonly #offsets = new Map<string, DeletedOffsets>();
   readonly #replays = new Map<NodeId, readonly FinishedReplays[]>();
 
+  /** The revision of the last deletion of its offset; 0 if none is known. */
   deletedAt(sourceId: string, partition: number): Revision {
     if (this.#offsets.size === 0) return 0;
     const revisionOf = (key: string) => this.#offsets.get(key)?.revision ?? 0;
@@ -50,6 +45,7 @@ export class Tombstones implements ReadonlyTombstones {
     if (this.#offsets.size > MAX_ENTRIES) this.#offsets.delete(oldest);
   }
 
+  /** Ascending. */
   replaysOf(nodeId: NodeId): readonly FinishedReplays[] {
     return this.#replays.get(nodeId) ?? [];
   }
