@@ -204,13 +204,13 @@ export class Dispatcher implements RunnerEvents {
       this.onIdle();
     });
     const runners = [...this.#runners.values()];
-    const halt = () => runners.forEach((runner) => runner.halt());
+    const halt = () => runners.forEach((runner) => runner.calls.halt());
     // A record is finished only when all sinks have it.
-    for (const runner of runners) if (runner.hasOneSink) runner.halt();
+    for (const runner of runners) if (runner.hasOneSink) runner.calls.halt();
     const cancelHalt = timers.after(limits.drainSinksMs, halt);
     // A later call could be cancelled after its write, and would then be repeated.
     const cancelLast = timers.after(graceMs * limits.callingShareOfGrace, () => {
-      for (const runner of runners) runner.refuseCalls();
+      for (const runner of runners) runner.calls.refuse();
       this.onIdle();
     });
     this.onIdle();
@@ -231,7 +231,7 @@ export class Dispatcher implements RunnerEvents {
     if (graceMs > 0) {
       halt();
       this.#abort.abort();
-      await this.#briefly(runners.map((runner) => runner.callsEnded()));
+      await this.#briefly(runners.map((runner) => runner.calls.whenEnded()));
       await this.#briefly(runners.map((runner) => runner.closeAndKeep()));
     }
     this.held.close();
@@ -254,9 +254,9 @@ export class Dispatcher implements RunnerEvents {
     if (!this.isStopping) return;
     // A call that is cancelled can have been written, and would be repeated.
     const isAwaited = (
-      { driver: { isBusy, core }, hasHalted, onlyWaitsForMemory }: PipelineRunner,
+      { driver: { isBusy, core }, calls, onlyWaitsForMemory }: PipelineRunner,
     ) =>
-      isBusy && !hasHalted && !onlyWaitsForMemory &&
+      isBusy && !calls.hasHalted && !onlyWaitsForMemory &&
       (this.#waitsForBlocked || !core.isBlocked || core.expectsAnswer);
     if (this.#runners.values().some(isAwaited)) return;
     this.held.flushAll();

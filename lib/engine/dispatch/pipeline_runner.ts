@@ -19,7 +19,6 @@ import {
 import {
   type Backlog,
   NO_PROBLEMS,
-  Slices,
   type StageNotices,
   type StageProblem,
 } from "../../steps/mod.ts";
@@ -28,8 +27,6 @@ import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { entryStagesFor } from "../routing/source_route.ts";
 import { ServicePool, type ServicePoolOptions } from "../services/service_pool.ts";
-import { callStage, type StageCallOptions } from "../services/stage_call.ts";
-import type { StageTaps } from "../taps/stage_taps.ts";
 import { Deliveries } from "./deliveries.ts";
 import { DeliveryMemory } from "./delivery_memory.ts";
 import {
@@ -46,16 +43,15 @@ import { calledStages, planOf } from "./plan.ts";
 import { passesOf, type TransformPass } from "./transform_pass.ts";
 import { StoredBatch, type StoredBatchOptions } from "./stored_batch.ts";
 import { findSourcePartition } from "./rewinds.ts";
-import { SinkCalls } from "./sink_calls.ts";
+import { OpenCalls, type OpenCallsOptions } from "./open_calls.ts";
 
 export type PipelineRunnerOptions =
   & StoredBatchOptions
   & Omit<ServicePoolOptions, "pipelineId">
-  & Omit<StageCallOptions, "signal">
+  & OpenCallsOptions
   & {
     readonly nodeId: NodeId;
     readonly budget: EvaluationBudget;
-    readonly taps: StageTaps;
     readonly keys?: NodeKeys | undefined;
     /** Aborted when the node stops. */
     readonly signal: AbortSignal;
@@ -84,20 +80,16 @@ export class PipelineRunner implements PipelinePorts {
   readonly sentCounts: SentCounts = new Map();
   readonly warnings: PipelineWarnings;
   readonly pauses: PipelinePauses;
+  readonly calls: OpenCalls;
   #pools = new Map<string, ServicePool>();
   readonly #deadLetterListeners = new WeakMap<ServicePool, (record: StepRecord) => void>();
   #passes: ReadonlyMap<string, TransformPass> = new Map();
   /** The stored pipeline that the plan was made of. */
   #planned: unknown;
   #isDeleted = false;
-  /** `asked`: built-in sinks end their calls early. `done`: one has, or time is short; no more calls start. */
-  #halt: "no" | "asked" | "done" = "no";
-  readonly #calls = new Set<Promise<unknown>>();
-  readonly #sinkCalls: SinkCalls;
   /** Partitions whose records were left for the node of the pipeline. */
   readonly #skipped = new Set<Partition>();
   readonly #deliveries: Deliveries;
-  readonly #slices: Slices;
   readonly #openBatches = new OpenBatches();
   readonly #memory: DeliveryMemory;
   /** Blockages from before the pipeline gave its memory back. A stage without records has none of its own. */
@@ -112,8 +104,6 @@ export class PipelineRunner implements PipelinePorts {
     this.#firstBacklog = this.backlog;
     this.warnings = new PipelineWarnings(pipelineId, options);
     this.pauses = new PipelinePauses(pipelineId, options);
-    this.#slices = new Slices(options);
-    this.#sinkCalls = new SinkCalls(options.timers, options.limits.formerTargetMs);
     this.#deliveries = new Deliveries(options.plane, options.clock.wall());
     this.#memory = new DeliveryMemory(options.records.memory, options.timers, {
       whenAdmitted: () => options.records.startGate?.whenAdmitted(pipelineId),
@@ -121,6 +111,7 @@ export class PipelineRunner implements PipelinePorts {
       stepBack: () => this.#stepBack(),
       wake: () => this.driver.send({ type: "wake" }),
     });
+    this.calls = new OpenCalls(options, this.#memory);
     this.driver = new PipelineDriver(this.#makeVersion(), this, { ...options, pipelineId });
   }
 
@@ -146,7 +137,7 @@ export class PipelineRunner implements PipelinePorts {
 
   /** A stop does not wait for the turn of such a pipeline. */
   get onlyWaitsForMemory(): boolean {
-    return this.#memory.isWaiting && this.#calls.size === this.#memory.passCount;
+    return this.#memory.isWaiting && this.calls.count === this.#memory.passCount;
   }
 
   /** Undefined unless the stage has a built-in step. */
@@ -156,7 +147,7 @@ export class PipelineRunner implements PipelinePorts {
 
   /** The time that its built-in transforms have computed since the last call. */
   takeTransformMs(): Millis {
-    return this.#slices.takeTimedMs();
+    return this.calls.slices.takeTimedMs();
   }
 
   /** The partition may have records for the pipeline, or another owner. */
@@ -187,7 +178,7 @@ export class PipelineRunner implements PipelinePorts {
   onDeleted(): void {
     this.#isDeleted = true;
     this.#memory.endRest();
-    this.#sinkCalls.keepOnly(new Set());
+    this.calls.sinks.keepOnly(new Set());
     this.driver.send({ type: "go_back" });
     this.#closePools();
   }
@@ -205,25 +196,6 @@ export class PipelineRunner implements PipelinePorts {
 
   get hasOneSink(): boolean {
     return this.routes.stages.filter(({ stageType }) => stageType === "sink").length === 1;
-  }
-
-  /** Whether a stop has nothing left to wait for, although batches are unfinished. */
-  get hasHalted(): boolean {
-    return this.#halt === "done" && this.#calls.size === 0;
-  }
-
-  /** Built-in sinks end their calls after the open write. */
-  halt(): void {
-    if (this.#halt === "no") this.#halt = "asked";
-  }
-
-  refuseCalls(): void {
-    this.#halt = "done";
-  }
-
-  /** Resolves when the core has the outcomes of the open calls. */
-  async callsEnded(): Promise<void> {
-    await Promise.all(this.#calls);
   }
 
   /** As `close`, but stores what the sinks have answered. */
@@ -314,9 +286,14 @@ export class PipelineRunner implements PipelinePorts {
     pool?.update(plane.localState);
     const started = !records.mayCall
       ? { kind: "no_majority", until: Infinity } as const
-      : pool === undefined || this.#halt === "done" || signal.aborted
+      : pool === undefined || this.calls.isRefusing || signal.aborted
       ? { kind: "busy", until: Infinity } as const
-      : this.#start(stageId, pool, kind, batch, AbortSignal.any([signal, records.callSignal]));
+      : this.calls.start(
+        { pool, identity: this.routes.identities.get(stageId), pass: this.#passes.get(stageId) },
+        kind,
+        batch,
+        AbortSignal.any([signal, records.callSignal]),
+      );
     if ("until" in started) {
       events.onDeferred(this, started);
       return { ...started, until: Math.min(started.until, now + LONGEST_WAIT_MS) };
@@ -331,51 +308,18 @@ export class PipelineRunner implements PipelinePorts {
       const doubt = findDoubt?.(failure);
       // After the core has the outcome.
       queueMicrotask(() => events.onCallEnded(hadFailed && failure === undefined));
-      const isHalted = this.#halt !== "no" && failure?.kind === "unreachable" && batch.length > 0;
-      if (isHalted) this.#halt = "done";
+      const isHalted = this.calls.isHalting && failure?.kind === "unreachable" && batch.length > 0;
+      if (isHalted) this.calls.refuse();
       // A call that the stop has ended is no error of the stage.
       return isHalted ? { verdicts, unanswered, doubt } : { ...outcome, doubt };
     });
-    const reported: Promise<void> = ended.then(() => {}).then(() => {
-      this.#memory.releaseEndedPasses();
-      this.#calls.delete(reported);
+    this.calls.track(ended, () => {
       this.reportRepeats(stageId);
       // The call can have blocked its stage after the source began to wait.
       if (this.#overflowsMemory) this.driver.send({ type: "full" });
       events.onIdle();
     });
-    this.#calls.add(reported);
     return ended;
-  }
-
-  #start(
-    stageId: string,
-    pool: ServicePool,
-    kind: CallKind,
-    batch: RecordList,
-    signal: AbortSignal,
-  ): Promise<CallOutcome<StepRecord>> | Deferral {
-    const identity = this.routes.identities.get(stageId);
-    if (identity?.stage.stageType === "sink") {
-      const call = this.#sinkCalls.start(identity.key);
-      const either = AbortSignal.any([signal, call.signal]);
-      const started = callStage(pool, kind, batch, { ...this.options, signal: either });
-      if ("until" in started) call.end();
-      else void started.then(call.end);
-      return started;
-    }
-    const pass = kind === "records" ? this.#passes.get(stageId) : undefined;
-    if (pass === undefined) return callStage(pool, kind, batch, { ...this.options, signal });
-    const { clock, taps, limits } = this.options;
-    return this.#memory.runPass(signal, (reserve) =>
-      pass.call(batch, clock.monotonic(), {
-        slices: this.#slices,
-        signal,
-        isTraced: taps.isOpen,
-        maxGrowthBytes: limits.roundGrowthBytes,
-        recordGrowthBytes: limits.recordGrowthBytes,
-        reserve,
-      }));
   }
 
   whyFull(): string | undefined {
@@ -452,9 +396,9 @@ export class PipelineRunner implements PipelinePorts {
   #makeVersion(): PipelineVersion {
     const { routes, options, backlog: { pipelineId } } = this;
     const stored = this.#planned = options.plane.localState.pipelines.get(pipelineId);
-    this.#sinkCalls.keepOnly(new Set(routes.identities.values().map(({ key }) => key)));
+    this.calls.sinks.keepOnly(new Set(routes.identities.values().map(({ key }) => key)));
     const previous = this.#pools;
-    const isStopping = () => this.#halt !== "no";
+    const isStopping = () => this.calls.isHalting;
     this.#pools = new Map(Array.from(calledStages(routes), ([id, stage]) => {
       const pool: ServicePool = previous.get(id) ??
         new ServicePool(stage, {

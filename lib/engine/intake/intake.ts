@@ -1,10 +1,7 @@
 import { type Cancel, ConveyorError, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { sleep, unlessAborted, yieldToIo } from "../../base/wait.ts";
-import type { Backpressure, CreditPriority, Partition, RecordRun } from "../buffer/mod.ts";
-import type { Holder } from "../replication/core/mod.ts";
-import { publicSourceOf } from "../../cluster/state/mod.ts";
-import type { DiskUse, NoteChange } from "../../cluster/storage/mod.ts";
-import { encodeWatermarks, NOTE_KEYS } from "../store/notes.ts";
+import type { Backpressure, CreditPriority } from "../buffer/mod.ts";
+import type { DiskUse } from "../../cluster/storage/mod.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
 import { KeyExpiry } from "./key_expiry.ts";
 import { PostLines } from "./post_line.ts";
@@ -17,29 +14,7 @@ import {
 } from "./push_admitter.ts";
 import { findStep, readsQueue } from "../catalog/mod.ts";
 import type { StoreParts } from "../store_parts.ts";
-
-/** Where records come from that another node, or this one, has had before. They may use a part of the reserve. */
-export type HandedOver = {
-  /** The node that keeps a copy of the records, so that they need no other before the answer. */
-  readonly keptBy?: Holder | undefined;
-  /** Whether the records replace copies on this node's disk, and may use more of its reserve. */
-  readonly isOwnCopy?: boolean | undefined;
-};
-
-export type CopyOrigin = Pick<HandedOver, "keptBy"> & { readonly needsAck: boolean };
-
-/** Copies stored records to another node. */
-export interface Copier {
-  /** Whether this node may accept records of the partition now. */
-  isOwner(partition: Partition): boolean;
-  /** `needsAck`: the offset must not pass the run before it has a copy. */
-  add(partition: Partition, run: RecordRun, origin: CopyOrigin): void;
-  /**
-   * Resolves when what the partitions have now needs no copy or has one; with false if one of them gets
-   * another epoch before. `onSlow` is called while no node takes copies.
-   */
-  whenCopied(partitions: Iterable<Partition>, onSlow: () => void): Promise<boolean> | true;
-}
+import { type Copier, type HandedOver, PushWriter } from "./push_writer.ts";
 
 export type IntakeOptions = StoreParts & {
   readonly placement: Placement;
@@ -81,6 +56,7 @@ const LINE_CHECK_MS: Millis = 250;
  */
 export class Intake {
   readonly #admitter: PushAdmitter;
+  readonly #writer: PushWriter;
   readonly #keyExpiry: KeyExpiry;
   readonly #lines: PostLines;
   #cancelLineCheck: Cancel | undefined;
@@ -98,6 +74,7 @@ export class Intake {
       this.#takesPosts(id, sourceId) && pipelines.get(id)?.spec.whenFull === "pause";
     const lines = this.#lines = new PostLines(options.clock);
     this.#admitter = new PushAdmitter(buffer, audiences, placement, copier, takesWhole, lines);
+    this.#writer = new PushWriter(options);
     this.#keyExpiry = new KeyExpiry(buffer, options.timers);
   }
 
@@ -314,9 +291,9 @@ export class Intake {
       client.isDraining,
     );
     try {
-      await this.#write(pending, handedOver);
+      await this.#writer.write(pending, handedOver);
     } catch (error) {
-      this.#withdraw(pending);
+      this.#writer.withdraw(pending);
       push.rewind(start);
       await this.#waitForDisk(push, pipelines, client, repair.waitForRepair(error));
       return undefined;
@@ -327,74 +304,13 @@ export class Intake {
       pending.partitions,
       () => this.#pause(push, pipelines, client),
     );
-    if (copied !== true) void copied.then(() => this.#onCopied(pending));
+    if (copied !== true) void copied.then(() => this.#writer.onCopied(pending));
     if (copied === true || await unlessAborted(copied, client.signal)) return pending;
     this.#throwIfEnded(client);
     // The next owner answers for the records.
     push.rewind(start);
     pending.isFenced = true;
     return pending;
-  }
-
-  /** A pipeline with `exactlyOnce` takes records only now. */
-  #onCopied({ runs }: PendingWrite): void {
-    const { pipelines, events } = this.options;
-    for (const { partition, run: { audience } } of runs) {
-      const ids = audience.pipelineIds.filter((id) => pipelines.get(id)?.hasExactlyOnce);
-      if (ids.length > 0) events.onRecords(partition, ids);
-    }
-  }
-
-  /** Forgets records that could not be stored. */
-  #withdraw({ runs, keys }: PendingWrite): void {
-    const { buffer } = this.options;
-    for (const { partition, run } of runs) {
-      buffer.withdraw(partition, run);
-      for (const key of run.keys ?? []) {
-        buffer.source(publicSourceOf(partition.sourceId)).keys.delete(key);
-      }
-    }
-    for (const [sourceId, sourceKeys] of keys) {
-      for (const key of sourceKeys) buffer.source(sourceId).keys.delete(key);
-    }
-  }
-
-  async #write(pending: PendingWrite, handedOver: HandedOver | undefined): Promise<void> {
-    const { buffer, keys, audiences, writer, clock, events } = this.options;
-    const { runs, recordCounts, watermarks } = pending;
-    const definitions = audiences.unstoredDefinitions();
-    const keyNotes = keys.notesFor(pending.keys);
-    // Duplicates need a write too: it completes after that of the first occurrence.
-    const positions = await writer.writeOnce({
-      packed: pending.items,
-      notes: [...definitions.notes, ...keyNotes.notes, ...this.#addWatermarks(pending)],
-    });
-    definitions.markStored();
-    keyNotes.markStored();
-    const now = clock.monotonic();
-    let at = 0;
-    for (const { partition, run } of runs) {
-      run.markStored(positions.slice(at, at += run.count), now);
-      run.isInherited = handedOver !== undefined;
-      // Records that are handed over have had their ack, and must drain while no holder has room.
-      this.options.copier.add(partition, run, { ...handedOver, needsAck: !handedOver });
-    }
-    for (const [sourceId, count] of recordCounts) buffer.flow.credits.spend(sourceId, count);
-    for (const { partition, run } of runs) events.onRecords(partition, run.audience.pipelineIds);
-    for (const { sourceId, partition } of watermarks) {
-      events.onCommittable(buffer.source(sourceId).partition(partition));
-    }
-  }
-
-  #addWatermarks({ watermarks }: PendingWrite): NoteChange[] {
-    return watermarks.map(({ sourceId, partition: number, position, timestamp }) => {
-      const partition = this.options.buffer.source(sourceId).partition(number);
-      partition.addWatermark(position, timestamp);
-      return {
-        key: NOTE_KEYS.watermarks(sourceId, number),
-        value: encodeWatermarks(partition.watermarks.list),
-      };
-    });
   }
 
   /** Resolves when capacity was released after `releaseCount`. */

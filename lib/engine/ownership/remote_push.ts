@@ -1,7 +1,7 @@
 /** Records that one node forwards to another, and the response. */
 import { NO_BYTES, type NodeId, type Revision } from "../../base/mod.ts";
 import type { Backpressure } from "../buffer/mod.ts";
-import type { HandedOver } from "../intake/intake.ts";
+import type { HandedOver } from "../intake/push_writer.ts";
 import type { ResultRange } from "../intake/push.ts";
 import * as c from "../wire/peer_codecs.ts";
 

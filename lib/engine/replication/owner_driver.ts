@@ -18,7 +18,7 @@ import {
   type PartitionId,
 } from "../../cluster/state/mod.ts";
 import type { DeadLetterKey, NewDeadLetter } from "../../cluster/storage/mod.ts";
-import type { Copier, CopyOrigin } from "../intake/intake.ts";
+import type { Copier, CopyOrigin } from "../intake/push_writer.ts";
 import type { Roles } from "../ownership/claims.ts";
 import type { OwnerLease } from "../ownership/owner_lease.ts";
 import { findLog, idOf, partitionKey, PartitionQueue } from "../ownership/partition_queue.ts";

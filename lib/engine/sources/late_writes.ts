@@ -3,7 +3,7 @@ import type { MemoryBudget } from "../../base/memory/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PackedItems } from "../../cluster/storage/mod.ts";
 import type { Partition, Provisional, RecordRun, StateChange } from "../buffer/mod.ts";
-import type { Copier } from "../intake/intake.ts";
+import type { Copier } from "../intake/push_writer.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { Audiences } from "../store/audiences.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
