@@ -1,67 +1,9 @@
 import { ROLES } from "../../base/auth/mod.ts";
 import { DEFAULT_CONFIG_FILE, type FlagSyntax } from "../../base/config/mod.ts";
-import { COPY_FLAGS, type CopyFlagName } from "./copy_flags.ts";
-import { REGISTER_FLAGS, type RegisterFlagName } from "./register_flags.ts";
+import { COPY_FLAGS } from "./copy_flags.ts";
+import { REGISTER_FLAGS } from "./register_flags.ts";
 
-export type FlagName =
-  | CopyFlagName
-  | RegisterFlagName
-  | "cases"
-  | "certificate"
-  | "client"
-  | "config"
-  | "data-dir"
-  | "days"
-  | "drain"
-  | "dry-run"
-  | "example"
-  | "expect"
-  | "expires"
-  | "file"
-  | "force"
-  | "committed"
-  | "format"
-  | "from"
-  | "fail-on"
-  | "from-start"
-  | "help"
-  | "input"
-  | "interval"
-  | "junit"
-  | "lang"
-  | "limit"
-  | "metadata"
-  | "nodes"
-  | "only"
-  | "output"
-  | "partition"
-  | "plan"
-  | "prepare"
-  | "strict"
-  | "incremental"
-  | "keep-schema"
-  | "accept"
-  | "repair"
-  | "reason"
-  | "where"
-  | "status-check"
-  | "rejects"
-  | "replay"
-  | "role"
-  | "save"
-  | "scratch"
-  | "search"
-  | "server"
-  | "stage"
-  | "timeout"
-  | "tls-ca"
-  | "tls-cert"
-  | "tls-key"
-  | "to"
-  | "token"
-  | "token-file"
-  | "update"
-  | "watch";
+export type FlagName = keyof typeof DECLARED_FLAGS;
 
 /** Every command with the flag `server` has these too. */
 export const CONNECTION_FLAGS: readonly FlagName[] = [
@@ -102,202 +44,159 @@ export const TLS_VARIABLES = {
 export const DEFAULT_SEARCH_LIMIT = 10;
 export const INTERVAL_SECONDS = { min: 0.1, max: 3_600, default: 2 } as const;
 
-/** Flags of the subcommands. Those of `run` are in lib/base/config. */
-export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
+/** A flag has the name of its key, unless it sets `name`. */
+const DECLARED_FLAGS = {
   ...COPY_FLAGS,
   ...REGISTER_FLAGS,
   file: {
-    name: "file",
     short: "f",
     value: "PATH",
     isRepeatable: true,
     help: "Manifest file, directory with .yaml and .yml files, or -; can be repeated",
   },
   config: {
-    name: "config",
     short: "c",
     value: "FILE",
     help: `Settings file of the node (default ${DEFAULT_CONFIG_FILE}, if it exists)`,
   },
   "data-dir": {
-    name: "data-dir",
     value: "DIR",
     help: "Data directory (default: from the settings; none for once and copy)",
   },
   scratch: {
-    name: "scratch",
     value: "DIR",
     help: "Directory for a temporary copy of the data (default: the temporary folder)",
   },
-  "dry-run": { name: "dry-run", help: "Check and show what would change, without changing it" },
-  drain: { name: "drain", help: "Wait until all accepted records are processed" },
-  force: {
-    name: "force",
-    help: "Proceed even if records can be lost, skip a step or overwrite newer rows",
-  },
-  committed: { name: "committed", help: "Replay only what the committed offset has passed" },
+  "dry-run": { help: "Check and show what would change, without changing it" },
+  drain: { help: "Wait until all accepted records are processed" },
+  force: { help: "Proceed even if records can be lost, skip a step or overwrite newer rows" },
+  committed: { help: "Replay only what the committed offset has passed" },
   format: {
-    name: "format",
     value: "FORMAT",
     choices: GRAPH_FORMATS,
     help: `Output format: ${GRAPH_FORMATS.join(", ")} (default ${GRAPH_FORMATS[0]})`,
   },
-  watch: { name: "watch", short: "w", help: "Refresh until interrupted" },
+  watch: { short: "w", help: "Refresh until interrupted" },
   interval: {
-    name: "interval",
     value: "SECONDS",
     help: `Refresh interval of --watch (default ${INTERVAL_SECONDS.default})`,
   },
   lang: {
-    name: "lang",
     value: "LANGUAGE",
     choices: LANGUAGES,
     help: `Language: ${LANGUAGES.join(", ")} (default ${LANGUAGES[0]})`,
   },
-  from: { name: "from", value: "FILE", help: "Lines of `dead export`, with corrected payloads" },
+  from: { value: "FILE", help: "Lines of `dead export`, with corrected payloads" },
   "fail-on": {
-    name: "fail-on",
     value: "EFFECT",
     help: "Also fail on this effect or a worse one: repeat, stalled, advice",
   },
   "from-start": {
-    name: "from-start",
     help: "Forget what --data-dir has of these pipelines, and read everything again",
   },
   // `register` has a flag of the same name, with a value.
   "status-check": { name: "check", help: "Exit with 1 if there is a problem other than advice" },
   where: {
-    name: "where",
     value: "EXPRESSION",
     help: "Only records for which this is true, such as 'record.json.id == 17'",
   },
-  plan: { name: "plan", help: "Print the statements that the target still needs; change nothing" },
-  prepare: { name: "prepare", help: "Run the slow statements and verify while changes flow" },
-  strict: { name: "strict", help: "Fail if the target lacks anything that is not accepted" },
-  incremental: {
-    name: "incremental",
-    help: "In both steps: compare in the last one only what has changed",
-  },
+  plan: { help: "Print the statements that the target still needs; change nothing" },
+  prepare: { help: "Run the slow statements and verify while changes flow" },
+  strict: { help: "Fail if the target lacks anything that is not accepted" },
+  incremental: { help: "In both steps: compare in the last one only what has changed" },
   "keep-schema": {
-    name: "keep-schema",
     help: "In every step: alter no table that you have created, and name what it lacks",
   },
   accept: {
-    name: "accept",
     value: "NAME",
     isRepeatable: true,
     help: "What the target may lack, or a pattern such as 'view *'; can be repeated",
   },
-  repair: { name: "repair", help: "Send the rows that differ through the pipeline again" },
-  reason: {
-    name: "reason",
-    value: "TEXT",
-    help: "Only those with this reason, as the web page lists it",
-  },
-  rejects: {
-    name: "rejects",
-    value: "FILE",
-    help: "Append dead letters to this file",
-  },
-  replay: {
-    name: "replay",
-    help: "Deliver the dead letters of --rejects again, in place of reading the sources",
-  },
+  repair: { help: "Send the rows that differ through the pipeline again" },
+  reason: { value: "TEXT", help: "Only those with this reason, as the web page lists it" },
+  rejects: { value: "FILE", help: "Append dead letters to this file" },
+  replay: { help: "Deliver the dead letters of --rejects again, in place of reading the sources" },
   timeout: {
-    name: "timeout",
     value: "TIME",
     help: "How long a stage may be blocked, such as 30s or 2h (default 1m)",
   },
-  example: { name: "example", help: "Print a request with all fields, and call nothing" },
+  example: { help: "Print a request with all fields, and call nothing" },
   metadata: {
-    name: "metadata",
     value: "KEY=VALUE",
     isRepeatable: true,
     help: "Metadata of the call; can be repeated",
   },
   save: {
-    name: "save",
     value: "FILE",
     help: "Write the data of one checkpoint to this file; - for standard output",
   },
-  search: { name: "search", value: "WORDS", help: "List the sections that have all these words" },
-  input: { name: "input", value: "FILE", help: "Sample records: JSON lines, or CSV" },
-  limit: { name: "limit", value: "COUNT", help: "Stop after this many results" },
-  expect: { name: "expect", value: "FILE", help: "Expected results of --input, as JSON" },
+  search: { value: "WORDS", help: "List the sections that have all these words" },
+  input: { value: "FILE", help: "Sample records: JSON lines, or CSV" },
+  limit: { value: "COUNT", help: "Stop after this many results" },
+  expect: { value: "FILE", help: "Expected results of --input, as JSON" },
   cases: {
-    name: "cases",
     value: "DIR",
     help: "Test cases: PIPELINE/NAME.jsonl or .csv, with PIPELINE/NAME.expected.json",
   },
-  update: { name: "update", help: "Write the expected results of the cases that do not pass" },
-  junit: { name: "junit", value: "FILE", help: "Write a report in JUnit XML" },
-  stage: { name: "stage", value: "STAGE", help: "Only this stage (default: the whole pipeline)" },
+  update: { help: "Write the expected results of the cases that do not pass" },
+  junit: { value: "FILE", help: "Write a report in JUnit XML" },
+  stage: { value: "STAGE", help: "Only this stage (default: the whole pipeline)" },
   partition: {
-    name: "partition",
     value: "NUMBER",
     help: "Only this partition (default: all partitions of the source)",
   },
-  to: { name: "to", value: "OFFSET", help: "Number of the last record that counts as processed" },
+  to: { value: "OFFSET", help: "Number of the last record that counts as processed" },
   output: {
-    name: "output",
     short: "o",
     value: "FORMAT",
     choices: OUTPUT_FORMATS,
     help: `Output format: ${OUTPUT_FORMATS.join(", ")} (default ${OUTPUT_FORMATS[0]})`,
   },
   server: {
-    name: "server",
     short: "s",
     value: "HOST:PORT,...",
     help: `Addresses of nodes, tried in order (default $${SERVER_VARIABLE} or ${DEFAULT_SERVER})`,
   },
   token: {
-    name: "token",
     value: "TOKEN",
     help: `Token for clusters with authentication (default $${TOKEN_VARIABLE})`,
   },
   "token-file": {
-    name: "token-file",
     value: "FILE",
     help: `File with the token, read for each call (default $${TOKEN_FILE_VARIABLE})`,
   },
   "tls-ca": {
-    name: "tls-ca",
     value: "FILE",
     help: `CA of the nodes; connects with TLS (default $${TLS_VARIABLES["tls-ca"]})`,
   },
   "tls-cert": {
-    name: "tls-cert",
     value: "FILE",
     help: `Certificate of this client (default $${TLS_VARIABLES["tls-cert"]})`,
   },
   "tls-key": {
-    name: "tls-key",
     value: "FILE",
     help: `Private key of the certificate (default $${TLS_VARIABLES["tls-key"]})`,
   },
-  role: { name: "role", value: "ROLE", choices: ROLES, help: `Role: ${ROLES.join(", ")}` },
+  role: { value: "ROLE", choices: ROLES, help: `Role: ${ROLES.join(", ")}` },
   only: {
-    name: "only",
     value: "PATTERN",
     isRepeatable: true,
     help: "Name that the token is limited to; * matches any characters; can be repeated",
   },
-  expires: {
-    name: "expires",
-    value: "TIME",
-    help: "Lifetime, such as 30s, 12h or 30d (default: forever)",
-  },
-  certificate: {
-    name: "certificate",
-    help: "Give the role to client certificates with the common name NAME",
-  },
+  expires: { value: "TIME", help: "Lifetime, such as 30s, 12h or 30d (default: forever)" },
+  certificate: { help: "Give the role to client certificates with the common name NAME" },
   nodes: {
-    name: "nodes",
     value: "HOST,...",
     help: "Names or IP addresses of the nodes, one certificate for each",
   },
-  client: { name: "client", value: "NAME", help: "Name of the client certificate (default admin)" },
-  days: { name: "days", value: "N", help: "Lifetime of the certificates (default 365)" },
-  help: { name: "help", short: "h", help: "Show help" },
-};
+  client: { value: "NAME", help: "Name of the client certificate (default admin)" },
+  days: { value: "N", help: "Lifetime of the certificates (default 365)" },
+  help: { short: "h", help: "Show help" },
+} as const;
+
+/** Flags of the subcommands. Those of `run` are in lib/base/config. */
+export const COMMAND_FLAGS = Object.fromEntries(
+  Object.entries(DECLARED_FLAGS).map((
+    [name, flag],
+  ): [string, CommandFlag] => [name, { name: name as FlagName, ...flag }]),
+) as Readonly<Record<FlagName, CommandFlag>>;

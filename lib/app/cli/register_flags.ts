@@ -1,53 +1,38 @@
 /** The flags that only `register` has. It shares `--type`, `--interval` and `--timeout`. */
 
 export const REGISTER_FLAGS = {
-  name: { name: "name", value: "NAME", help: "Name of the service, shared by all its instances" },
-  endpoint: { name: "endpoint", value: "HOST:PORT", help: "Address at which clients reach it" },
-  "endpoint-tls": { name: "endpoint-tls", help: "The endpoint uses TLS" },
+  name: { value: "NAME", help: "Name of the service, shared by all its instances" },
+  endpoint: { value: "HOST:PORT", help: "Address at which clients reach it" },
+  "endpoint-tls": { help: "The endpoint uses TLS" },
   check: {
-    name: "check",
     value: "CHECK",
     help: "tcp, grpc, grpc:SERVICE, or a URL that answers with 200 to 399 (default tcp)",
   },
-  "check-ca": {
-    name: "check-ca",
-    value: "FILE",
-    help: "CA of the server, for a check over TLS (default: --tls-ca)",
-  },
-  "check-cert": {
-    name: "check-cert",
-    value: "FILE",
-    help: "Client certificate of the check (default: --tls-cert)",
-  },
-  "check-key": { name: "check-key", value: "FILE", help: "Private key of that certificate" },
+  "check-ca": { value: "FILE", help: "CA of the server, for a check over TLS (default: --tls-ca)" },
+  "check-cert": { value: "FILE", help: "Client certificate of the check (default: --tls-cert)" },
+  "check-key": { value: "FILE", help: "Private key of that certificate" },
   "check-server-name": {
-    name: "check-server-name",
     value: "NAME",
     help: "Name in the server's certificate, and Host of the check",
   },
-  "check-insecure": { name: "check-insecure", help: "The check accepts any certificate" },
+  "check-insecure": { help: "The check accepts any certificate" },
   "check-failures": {
-    name: "check-failures",
     value: "N",
     help: "Failed checks in a row that make it unhealthy (default 1)",
   },
   "stop-delay": {
-    name: "stop-delay",
     value: "TIME",
     help: "Wait between deregistering and stopping, such as 10s (default 0)",
   },
-  id: { name: "id", value: "ID", help: "Id of this instance (default NAME-HOST:PORT)" },
+  id: { value: "ID", help: "Id of this instance (default NAME-HOST:PORT)" },
   label: {
-    name: "label",
     value: "KEY=VALUE",
     isRepeatable: true,
     help: "Label of this instance; can be repeated",
   },
-  group: { name: "group", value: "GROUP", help: "Group of this instance, for selectors" },
-  "service-version": { name: "service-version", value: "VERSION", help: "Version of the server" },
-  weight: { name: "weight", value: "N", help: "Relative share of requests (default 1)" },
+  group: { value: "GROUP", help: "Group of this instance, for selectors" },
+  "service-version": { value: "VERSION", help: "Version of the server" },
+  weight: { value: "N", help: "Relative share of requests (default 1)" },
 } as const;
-
-export type RegisterFlagName = keyof typeof REGISTER_FLAGS;
 
 export const SERVICE_TYPES = ["source", "transform", "sink", "lookup"] as const;
