@@ -1,7 +1,5 @@
-import { type NodeId, nodeId, parseDuration } from "../mod.ts";
-import type { AlertFormatName } from "./alerts.ts";
-import { type Address, publicHostOf } from "./address.ts";
-import type { Network } from "./network.ts";
+import { nodeId, parseDuration } from "../mod.ts";
+import { publicHostOf } from "./address.ts";
 import { DEFAULT_HTTP_ADDR, type ValidSettings } from "./schema.ts";
 import { filesOf, findOpenAddresses, isDnsOpen, type PortName } from "./security.ts";
 
@@ -16,136 +14,34 @@ export type PortCertificates = {
   readonly ca: string | undefined;
 };
 
-export type DnsConfig = {
-  readonly listenAddr: Address;
-  /** Host of the name server for clients on other hosts; undefined if they can't connect. */
-  readonly publicHost: string | undefined;
-  /** If empty, every client that reaches the address is allowed. */
-  readonly allowedNetworks: readonly Network[];
-  /** Whether everyone on the network gets answers, as `--insecure` allows. */
-  readonly isOpen: boolean;
-  readonly ttlSecs: number;
-  readonly allowsStale: boolean;
-};
+export type DnsConfig = NonNullable<Config["dns"]>;
 
 /** Validated configuration of a node, deeply frozen. schema.ts describes the settings. */
-export type Config = {
-  readonly node: {
-    /** Undefined for a worker, which gets its id from the cluster. */
-    readonly id: NodeId | undefined;
-    readonly listenAddr: Address;
-    readonly raftAddr: Address;
-    readonly raftAdvertiseAddr: Address | undefined;
-    /** Without this node's own address. */
-    readonly peers: readonly Address[];
-    readonly dataDir: string;
-    /** "" for none. */
-    readonly pipelinesDir: string;
-  };
-  readonly cluster: {
-    readonly electionTimeoutMs: number;
-    readonly heartbeatIntervalMs: number;
-    readonly snapshotInterval: number;
-    readonly secret: string | undefined;
-    readonly certificateName: string | undefined;
-  };
-  readonly buffer: {
-    readonly maxTotalRecords: number;
-    readonly maxPerStage: number;
-    readonly backpressureThreshold: number;
-  };
-  readonly records: {
-    readonly ownerTimeoutSecs: number;
-    readonly balance: boolean;
-    readonly preferWorkers: boolean;
-    readonly copies: number;
-    readonly maxDeadLetterBytes: number;
-    readonly maxDeadLettersInARow: number;
-  };
-  readonly grpc: {
-    readonly maxMessageSize: number;
-    readonly keepaliveIntervalSecs: number;
-    readonly maxConnections: number;
-    readonly maxStreamsPerConnection: number;
-    readonly maxWatches: number;
-    readonly maxUnreadBytes: number;
-  };
-  readonly http: {
-    /** Undefined if disabled. */
-    readonly listenAddr: Address | undefined;
-    /** Whether `listenAddr` is the default. Then the node may start without it. */
-    readonly isDefaultAddr: boolean;
-    /** Host in URLs for clients on other hosts; undefined if they can't connect. */
-    readonly publicHost: string | undefined;
-    /** Further names of the node in URLs. */
-    readonly hostnames: readonly string[];
-  };
-  /** Undefined if disabled. */
-  readonly dns: DnsConfig | undefined;
-  /** Undefined for ports without TLS. */
-  readonly tls: { readonly [Port in PortName]: PortCertificates | undefined };
-  readonly security: {
-    readonly adminTokenFile: string | undefined;
-    /** It can contain `cluster.secret`, and need not exist. */
-    readonly settingsFile: string;
-    /** Addresses at which everyone on the network has full access, as `--insecure` allows. */
-    readonly openAddresses: readonly string[];
-    /** Whether a port without credentials also obeys other users of the machine. */
-    readonly isInsecure: boolean;
-  };
-  readonly sidecars: {
-    readonly heartbeatIntervalSecs: number;
-  };
-  /** Folders of files that built-in steps may use, besides the working directory. */
-  readonly steps: { readonly paths: readonly string[]; readonly listen: readonly string[] };
-  readonly limits: {
-    readonly maxStateBytes: number;
-    readonly memoryThreshold: number;
-  };
-  /** 0 keeps the state. */
-  readonly retention: {
-    readonly filesMs: number;
-    readonly groupOffsetsMs: number;
-    readonly expiredTokensMs: number;
-  };
-  readonly alerts: {
-    readonly url: string | undefined;
-    /** Undefined if the URL selects it. */
-    readonly format: AlertFormatName | undefined;
-    readonly routingKey: string;
-    readonly afterMs: number;
-    readonly heartbeatUrl: string | undefined;
-  };
-  readonly log: { readonly level: LogLevel; readonly format: LogFormat };
-};
+export type Config = { readonly [Name in keyof Sections]: Frozen<Sections[Name]> };
+
+type Sections = ReturnType<typeof toSections>;
+type Frozen<Section> = { readonly [Name in keyof Section]: FrozenList<Section[Name]> };
+type FrozenList<Value> = Value extends (infer Item)[] ? readonly Item[] : Value;
 
 export function toConfig(settings: ValidSettings, settingsFile: string): Config {
-  const {
-    node,
-    cluster,
-    buffer,
-    records,
-    grpc,
-    http,
-    dns,
-    tls,
-    security,
-    sidecars,
-    steps,
-    limits,
-    retention,
-    alerts,
-    log,
-  } = settings;
+  return deepFreeze(toSections(settings, settingsFile));
+}
+
+function toSections(settings: ValidSettings, settingsFile: string) {
+  const { node, cluster, buffer, records, grpc, http, dns, tls, security } = settings;
+  const { sidecars, steps, limits, retention, alerts, log } = settings;
   const ownAddr = node.raft_advertise_addr ?? node.raft_addr;
-  return deepFreeze({
+  return {
     node: {
+      /** Undefined for a worker, which gets its id from the cluster. */
       id: node.worker ? undefined : nodeId(node.id),
       listenAddr: node.listen_addr,
       raftAddr: node.raft_addr,
       raftAdvertiseAddr: node.raft_advertise_addr,
+      /** Without this node's own address. */
       peers: node.peers.filter((peer) => peer.hostPort !== ownAddr.hostPort),
       dataDir: node.data_dir,
+      /** "" for none. */
       pipelinesDir: node.pipelines_dir,
     },
     cluster: {
@@ -177,19 +73,28 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
       maxUnreadBytes: grpc.max_unread_bytes,
     },
     http: {
+      /** Undefined if disabled. */
       listenAddr: http.listen_addr,
+      /** Whether `listenAddr` is the default. Then the node may start without it. */
       isDefaultAddr: http.listen_addr?.hostPort === DEFAULT_HTTP_ADDR,
+      /** Host in URLs for clients on other hosts; undefined if they can't connect. */
       publicHost: http.listen_addr && publicHostOf(http.listen_addr, ownAddr),
+      /** Further names of the node in URLs. */
       hostnames: http.hostnames,
     },
+    /** Undefined if disabled. */
     dns: dns.listen_addr && {
       listenAddr: dns.listen_addr,
+      /** Host of the name server for clients on other hosts; undefined if they can't connect. */
       publicHost: publicHostOf(dns.listen_addr, ownAddr),
+      /** If empty, every client that reaches the address is allowed. */
       allowedNetworks: dns.allowed_networks,
+      /** Whether everyone on the network gets answers, as `--insecure` allows. */
       isOpen: isDnsOpen(dns),
       ttlSecs: dns.ttl_secs,
       allowsStale: dns.allow_stale,
     },
+    /** Undefined for ports without TLS. */
     tls: {
       grpc: toCertificates(tls, "grpc"),
       raft: toCertificates(tls, "raft"),
@@ -197,11 +102,15 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     },
     security: {
       adminTokenFile: security.admin_token_file || undefined,
+      /** It can contain `cluster.secret`, and need not exist. */
       settingsFile,
+      /** Whether a port without credentials also obeys other users of the machine. */
       isInsecure: security.insecure,
+      /** Addresses at which everyone on the network has full access, as `--insecure` allows. */
       openAddresses: findOpenAddresses(settings).map(({ address }) => address.hostPort),
     },
     sidecars: { heartbeatIntervalSecs: sidecars.heartbeat_interval_secs },
+    /** Folders of files that built-in steps may use, besides the working directory. */
     steps: { paths: steps.paths, listen: steps.listen.map(({ hostPort }) => hostPort) },
     limits: {
       maxStateBytes: limits.max_state_bytes,
@@ -209,18 +118,20 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     },
     alerts: {
       url: alerts.url || undefined,
+      /** Undefined if the URL selects it. */
       format: alerts.format === "auto" ? undefined : alerts.format,
       routingKey: alerts.routing_key,
       afterMs: parseDuration(alerts.after),
       heartbeatUrl: alerts.heartbeat_url || undefined,
     },
+    /** 0 keeps the state. */
     retention: {
       filesMs: retention.files_secs * 1_000,
       groupOffsetsMs: retention.group_offsets_secs * 1_000,
       expiredTokensMs: retention.expired_tokens_secs * 1_000,
     },
     log: { level: log.level, format: log.format },
-  });
+  };
 }
 
 function toCertificates(tls: ValidSettings["tls"], port: PortName): PortCertificates | undefined {
