@@ -1,7 +1,7 @@
 import type { Token } from "../../base/auth/mod.ts";
 import { FatalError, type Millis, type NodeId, type Revision } from "../../base/mod.ts";
 import { applyCommand, type ApplyResult } from "./apply_command.ts";
-import { emptyParts, type StateParts } from "./state_parts.ts";
+import { StateParts } from "./state_parts.ts";
 import type { FrozenCheckpoints, ReadonlyCheckpointTable } from "./checkpoints/checkpoint_table.ts";
 import type { Watermark } from "./checkpoints/commands.ts";
 import type { FrozenSource } from "./checkpoints/partition_table.ts";
@@ -53,112 +53,37 @@ export type FrozenState = {
   readonly contentKeysAt: Millis | undefined;
 };
 
+/** The tables of `StateParts` as their readers see them. */
+type ReadonlyTables = {
+  readonly services: ReadonlyServiceTable;
+  readonly pipelines: ReadonlyPipelineTable;
+  readonly notices: ReadonlyMap<string, PipelineNotices>;
+  readonly losses: ReadonlyMap<string, PipelineLosses>;
+  readonly alerts: ReadonlyMap<string, Alert>;
+  readonly lastRecordTimes: ReadonlyMap<string, Millis>;
+  readonly offsets: ReadonlySourceOffsetTable;
+  readonly watermarks: ReadonlyWatermarkTable;
+  readonly groupOffsets: ReadonlyGroupOffsetTable;
+  readonly groups: ReadonlyGroupTable;
+  readonly checkpoints: ReadonlyCheckpointTable;
+  readonly sidecars: ReadonlySidecarTable;
+  readonly removedNodes: ReadonlyRemovedNodes;
+  readonly finishedCounts: ReadonlyFinishedCountTable;
+  readonly tombstones: ReadonlyTombstones;
+  readonly diskStamps: ReadonlyMap<NodeId, number>;
+  readonly tokens: ReadonlyTokenTable;
+  readonly retention: ReadonlyRetention;
+};
+
 /**
  * The replicated state machine: every replica that applies the same commands at the same revisions
  * has the same state, outcomes and events. Records are immutable; changes replace them.
  */
-export class ReplicatedState {
+class StateMachine extends StateParts {
   /** Takes ownership of `parts`. */
-  constructor(private readonly parts: StateParts = emptyParts()) {}
-
-  /** The log index of the last applied command; 0 before the first. */
-  get revision(): Revision {
-    return this.parts.revision;
-  }
-
-  /** The leader's clock at the last command. Before feature version 6, the latest time of all commands. */
-  get time(): Millis {
-    return this.parts.time;
-  }
-
-  get services(): ReadonlyServiceTable {
-    return this.parts.services;
-  }
-
-  get pipelines(): ReadonlyPipelineTable {
-    return this.parts.pipelines;
-  }
-
-  /** By pipeline. */
-  get notices(): ReadonlyMap<string, PipelineNotices> {
-    return this.parts.notices;
-  }
-
-  /** By pipeline. */
-  get losses(): ReadonlyMap<string, PipelineLosses> {
-    return this.parts.losses;
-  }
-
-  get alerts(): ReadonlyMap<string, Alert> {
-    return this.parts.alerts;
-  }
-
-  /** When a node last committed a finished record, by pipeline. */
-  get lastRecordTimes(): ReadonlyMap<string, Millis> {
-    return this.parts.lastRecordTimes;
-  }
-
-  get offsets(): ReadonlySourceOffsetTable {
-    return this.parts.offsets;
-  }
-
-  get watermarks(): ReadonlyWatermarkTable {
-    return this.parts.watermarks;
-  }
-
-  get groupOffsets(): ReadonlyGroupOffsetTable {
-    return this.parts.groupOffsets;
-  }
-
-  get groups(): ReadonlyGroupTable {
-    return this.parts.groups;
-  }
-
-  get checkpoints(): ReadonlyCheckpointTable {
-    return this.parts.checkpoints;
-  }
-
-  get sidecars(): ReadonlySidecarTable {
-    return this.parts.sidecars;
-  }
-
-  get removedNodes(): ReadonlyRemovedNodes {
-    return this.parts.removedNodes;
-  }
-
-  get finishedCounts(): ReadonlyFinishedCountTable {
-    return this.parts.finishedCounts;
-  }
-
-  get tombstones(): ReadonlyTombstones {
-    return this.parts.tombstones;
-  }
-
-  get presences(): Presences {
-    return this.parts.presences;
-  }
-
-  /** By node; see `StampDisk`. */
-  get diskStamps(): ReadonlyMap<NodeId, number> {
-    return this.parts.diskStamps;
-  }
-
-  get tokens(): ReadonlyTokenTable {
-    return this.parts.tokens;
-  }
-
-  get retention(): ReadonlyRetention {
-    return this.parts.retention;
-  }
-
-  /** All members support what it allows to write. */
-  get featureVersion(): number {
-    return this.parts.featureVersion;
-  }
-
-  /** When the cluster reached feature version 6. */
-  get contentKeysAt(): Millis | undefined {
-    return this.parts.contentKeysAt;
+  constructor(parts?: StateParts) {
+    super();
+    Object.assign(this, parts);
   }
 
   /**
@@ -168,45 +93,51 @@ export class ReplicatedState {
    * Throws FatalError if `revision` is not higher than the last one.
    */
   apply({ at, command }: StampedCommand, revision: Revision): ApplyResult {
-    const parts = this.parts;
-    if (!(revision > parts.revision)) {
-      throw new FatalError(`cannot apply log entry ${revision} after entry ${parts.revision}`);
+    if (!(revision > this.revision)) {
+      throw new FatalError(`cannot apply log entry ${revision} after entry ${this.revision}`);
     }
-    parts.revision = revision;
-    setTime(parts, { at, command });
-    return applyCommand(parts, command);
+    this.revision = revision;
+    setTime(this, { at, command });
+    return applyCommand(this, command);
   }
 
   /** O(n), but copies only pointers: a few milliseconds for 200,000 services. */
   freeze(): FrozenState {
-    const parts = this.parts;
     return {
-      revision: parts.revision,
-      time: parts.time,
-      services: parts.services.toArray(),
-      pipelines: parts.pipelines.toArray(),
-      losses: [...parts.losses.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
-      alerts: [...parts.alerts.values()].sort((a, b) => a.id < b.id ? -1 : 1),
-      lastRecordTimes: [...parts.lastRecordTimes].sort(([a], [b]) => a < b ? -1 : 1),
-      notices: [...parts.notices.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
-      offsets: parts.offsets.freeze(),
-      watermarks: parts.watermarks.freeze(),
-      groupOffsets: parts.groupOffsets.freeze(),
-      groups: parts.groups.toArray(),
-      checkpoints: parts.checkpoints.freeze(),
-      sidecars: parts.sidecars.freeze(),
-      removedNodes: parts.removedNodes.freeze(),
-      finishedCounts: parts.finishedCounts.toArray(),
-      tombstones: parts.tombstones.freeze(),
-      presences: parts.presences,
-      diskStamps: [...parts.diskStamps].sort(([a], [b]) => a - b),
-      tokens: parts.tokens.toArray(),
-      retention: parts.retention.freeze(),
-      featureVersion: parts.featureVersion,
-      contentKeysAt: parts.contentKeysAt,
+      revision: this.revision,
+      time: this.time,
+      services: this.services.toArray(),
+      pipelines: this.pipelines.toArray(),
+      losses: [...this.losses.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
+      alerts: [...this.alerts.values()].sort((a, b) => a.id < b.id ? -1 : 1),
+      lastRecordTimes: [...this.lastRecordTimes].sort(([a], [b]) => a < b ? -1 : 1),
+      notices: [...this.notices.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
+      offsets: this.offsets.freeze(),
+      watermarks: this.watermarks.freeze(),
+      groupOffsets: this.groupOffsets.freeze(),
+      groups: this.groups.toArray(),
+      checkpoints: this.checkpoints.freeze(),
+      sidecars: this.sidecars.freeze(),
+      removedNodes: this.removedNodes.freeze(),
+      finishedCounts: this.finishedCounts.toArray(),
+      tombstones: this.tombstones.freeze(),
+      presences: this.presences,
+      diskStamps: [...this.diskStamps].sort(([a], [b]) => a - b),
+      tokens: this.tokens.toArray(),
+      retention: this.retention.freeze(),
+      featureVersion: this.featureVersion,
+      contentKeysAt: this.contentKeysAt,
     };
   }
 }
+
+/** Only `apply` changes the state. */
+export type ReplicatedState = Readonly<Omit<StateMachine, keyof ReadonlyTables>> & ReadonlyTables;
+
+export const ReplicatedState: {
+  new (parts?: StateParts): ReplicatedState;
+  readonly prototype: ReplicatedState;
+} = StateMachine;
 
 function setTime(parts: StateParts, { at, command }: StampedCommand): void {
   const raisedTo = command.type === "raise_feature_version" ? command.version : 0;

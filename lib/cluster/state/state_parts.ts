@@ -18,56 +18,36 @@ import { SourceOffsetTable } from "./sources/source_offset_table.ts";
 import { TokenTable } from "./tokens/token_table.ts";
 
 /** All that the state consists of. One object has them at a time: first a decoder, then its state. */
-export type StateParts = {
-  revision: Revision;
-  time: Millis;
-  readonly services: ServiceTable;
-  readonly pipelines: PipelineTable;
-  readonly notices: NoticeTable;
-  readonly losses: Map<string, PipelineLosses>;
-  readonly alerts: Map<string, Alert>;
-  readonly lastRecordTimes: Map<string, Millis>;
-  readonly offsets: SourceOffsetTable;
-  readonly watermarks: WatermarkTable;
-  readonly groupOffsets: GroupOffsetTable;
-  readonly groups: GroupTable;
-  readonly checkpoints: CheckpointTable;
-  readonly sidecars: SidecarTable;
-  readonly removedNodes: RemovedNodes;
-  readonly finishedCounts: FinishedCountTable;
-  readonly tombstones: Tombstones;
-  presences: Presences;
-  readonly diskStamps: Map<NodeId, number>;
-  readonly tokens: TokenTable;
-  readonly retention: Retention;
-  featureVersion: number;
-  contentKeysAt: Millis | undefined;
-};
-
-export function emptyParts(): StateParts {
-  return {
-    revision: 0,
-    time: 0,
-    services: new ServiceTable(),
-    pipelines: new PipelineTable(),
-    notices: new Map(),
-    losses: new Map(),
-    alerts: new Map(),
-    lastRecordTimes: new Map(),
-    offsets: new SourceOffsetTable(),
-    watermarks: new WatermarkTable(),
-    groupOffsets: new GroupOffsetTable(),
-    groups: new GroupTable(),
-    checkpoints: new CheckpointTable(),
-    sidecars: new SidecarTable(),
-    removedNodes: new RemovedNodes(),
-    finishedCounts: new FinishedCountTable(),
-    tombstones: new Tombstones(),
-    presences: [],
-    diskStamps: new Map(),
-    tokens: new TokenTable(),
-    retention: new Retention(),
-    featureVersion: FIRST_FEATURE_VERSION,
-    contentKeysAt: undefined,
-  };
+export class StateParts {
+  /** The log index of the last applied command; 0 before the first. */
+  revision: Revision = 0;
+  /** The leader's clock at the last command. Before feature version 6, the latest time of all commands. */
+  time: Millis = 0;
+  readonly services = new ServiceTable();
+  readonly pipelines = new PipelineTable();
+  /** By pipeline. */
+  readonly notices: NoticeTable = new Map();
+  /** By pipeline. */
+  readonly losses = new Map<string, PipelineLosses>();
+  readonly alerts = new Map<string, Alert>();
+  /** When a node last committed a finished record, by pipeline. */
+  readonly lastRecordTimes = new Map<string, Millis>();
+  readonly offsets = new SourceOffsetTable();
+  readonly watermarks = new WatermarkTable();
+  readonly groupOffsets = new GroupOffsetTable();
+  readonly groups = new GroupTable();
+  readonly checkpoints = new CheckpointTable();
+  readonly sidecars = new SidecarTable();
+  readonly removedNodes = new RemovedNodes();
+  readonly finishedCounts = new FinishedCountTable();
+  readonly tombstones = new Tombstones();
+  presences: Presences = [];
+  /** By node; see `StampDisk`. */
+  readonly diskStamps = new Map<NodeId, number>();
+  readonly tokens = new TokenTable();
+  readonly retention = new Retention();
+  /** All members support what it allows to write. */
+  featureVersion: number = FIRST_FEATURE_VERSION;
+  /** When the cluster reached feature version 6. */
+  contentKeysAt: Millis | undefined = undefined;
 }

@@ -1,5 +1,5 @@
 /** Decodes a snapshot. See `record_format.ts`. */
-import { emptyParts } from "../state_parts.ts";
+import { StateParts } from "../state_parts.ts";
 import { ConveyorError, FatalError } from "../../../base/mod.ts";
 import { CheckpointReader, STORED_OFFSET, STORED_WATERMARK } from "../checkpoints/codec.ts";
 import { DecodeError, FieldReader } from "../encoding/record_codec.ts";
@@ -44,7 +44,7 @@ export class SnapshotDecoder {
   #hasEnded = false;
   /** Records between HEAD and END. */
   #recordCount = 0;
-  readonly #parts = emptyParts();
+  readonly #parts = new StateParts();
   readonly #presences: Presence[] = [];
   readonly #ownerships = new OwnershipReader();
   #history: EventHistoryReader | undefined;
