@@ -124,3 +124,14 @@ export function yieldToIo(timers: Timers): Promise<void> {
     timers.afterIo ? timers.afterIo(resolve) : timers.after(0, resolve)
   );
 }
+
+/** Resolves with the result of `promise`, or with undefined after `limitMs`. The work continues. */
+export function waitAtMost<T>(
+  timers: Timers,
+  limitMs: Millis,
+  promise: Promise<T>,
+): Promise<T | undefined> {
+  const late = Promise.withResolvers<undefined>();
+  const cancel = timers.after(limitMs, () => late.resolve(undefined));
+  return Promise.race([promise, late.promise]).finally(cancel);
+}

@@ -3,6 +3,7 @@ import { type Ip, isLoopbackIp, parseIp } from "../../base/config/mod.ts";
 import { DNS_LIMITS, equalItems, type Millis, type Timing } from "../../base/mod.ts";
 import type { Service } from "../../cluster/state/mod.ts";
 import { type HostAddresses, hostOf } from "./zone/mod.ts";
+import { waitAtMost } from "../../base/wait.ts";
 
 export type HostNamesOptions = Timing & {
   /** The resolver of the machine. Its errors have the codes of `node:dns`. */
@@ -98,8 +99,6 @@ export class HostNames implements HostAddresses {
   }
 
   #briefly(lookup: Promise<void>): Promise<void> {
-    const late = Promise.withResolvers<void>();
-    const cancel = this.options.timers.after(DNS_LIMITS.hostWaitMs, late.resolve);
-    return Promise.race([lookup, late.promise]).finally(cancel);
+    return waitAtMost(this.options.timers, DNS_LIMITS.hostWaitMs, lookup);
   }
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { SharedCalls } from "../../base/shared_calls.ts";
-import { pollUntil } from "../../base/wait.ts";
+import { pollUntil, waitAtMost } from "../../base/wait.ts";
 
 /** Time for the source of a pipeline that was just applied to start. */
 const START_MS = 800;
@@ -91,9 +91,7 @@ export class PostRoutes {
   /** Refuses new requests, and waits for the running ones, whose outcome would otherwise be unknown. */
   async stop(graceMs: Millis, timers: Timers): Promise<void> {
     this.#isStopping = true;
-    const late = Promise.withResolvers<void>();
-    const cancel = timers.after(graceMs, late.resolve);
-    await Promise.race([Promise.allSettled(this.#running), late.promise]).finally(cancel);
+    await waitAtMost(timers, graceMs, Promise.allSettled(this.#running));
   }
 
   get(path: string): PostRoute | undefined {

@@ -7,7 +7,7 @@ import {
   type Millis,
   type NodeId,
 } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { sleep, waitAtMost } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import type { Deferral } from "./core/mod.ts";
@@ -245,9 +245,7 @@ export class Dispatcher implements RunnerEvents {
   /** A stop does not wait for a step or a disk that hangs. */
   async #briefly(tasks: readonly Promise<void>[]): Promise<void> {
     const { timers, limits } = this.#options;
-    const late = Promise.withResolvers<void>();
-    const cancel = timers.after(limits.stopStepMs, late.resolve);
-    await Promise.race([Promise.all(tasks), late.promise]).finally(cancel);
+    await waitAtMost(timers, limits.stopStepMs, Promise.all(tasks));
   }
 
   onIdle(): void {

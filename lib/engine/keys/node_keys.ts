@@ -11,6 +11,7 @@ import { prepareCall, type RequestOf } from "../peer_requests.ts";
 import { type KeyFile, type KeyFiles, parseName } from "./key_files.ts";
 import type { OpenBatches } from "./open_batches.ts";
 import { StageKeys } from "./stage_keys.ts";
+import { waitAtMost } from "../../base/wait.ts";
 
 export type NodeKeysOptions = LogEnv & {
   readonly files: KeyFiles;
@@ -77,9 +78,7 @@ export class NodeKeys {
     this.#cancelUpkeep?.();
     await this.#store();
     // The first round can be one that has started before the last keys.
-    const late = Promise.withResolvers<void>();
-    const cancel = this.options.timers.after(CALL_MS, late.resolve);
-    await Promise.race([this.#send().then(() => this.#send()), late.promise]).finally(cancel);
+    await waitAtMost(this.options.timers, CALL_MS, this.#send().then(() => this.#send()));
   }
 
   #scheduleStore(): void {

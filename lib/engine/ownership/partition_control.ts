@@ -1,5 +1,5 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
-import { pollUntil } from "../../base/wait.ts";
+import { pollUntil, waitAtMost } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
 import {
@@ -127,9 +127,7 @@ export class PartitionControl {
     const mustStay = ({ sourceId, partition }: PartitionId): boolean =>
       pipelines.nodeFor(plane.localState, publicSourceOf(sourceId)) === nodeId &&
       buffer.findPartition(sourceId, partition)?.isEmpty === false;
-    const late = Promise.withResolvers<void>();
-    const cancel = timers.after(RETIRE_ANSWER_MS, late.resolve);
-    await Promise.race([this.#evict(mustStay), late.promise]).finally(cancel);
+    await waitAtMost(timers, RETIRE_ANSWER_MS, this.#evict(mustStay));
   }
 
   /**
