@@ -50,3 +50,7 @@ export function copyBytes(
 
 /** Measured memory overhead of a `Uint8Array` with its own buffer. */
 export const ARRAY_BYTES = 600;
+
+export function dataViewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}

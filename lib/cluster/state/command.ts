@@ -148,3 +148,8 @@ export function isOutcomeOf<C extends Command>(
 export function refuse(code: ErrorCode, message: string): CommandRefusal {
   return { ok: false, code, message };
 }
+
+/** Quotes an id for the message of a refusal. */
+export function quote(id: string): string {
+  return JSON.stringify(id);
+}

@@ -3,7 +3,13 @@
  * (float64, big endian), and the msgpack record [type number, ...fields]. The clock has a fixed
  * position, so that a leader can stamp a forwarded command without decoding it.
  */
-import { ConveyorError, FatalError, type Millis, STATE_LIMITS } from "../../base/mod.ts";
+import {
+  ConveyorError,
+  dataViewOf,
+  FatalError,
+  type Millis,
+  STATE_LIMITS,
+} from "../../base/mod.ts";
 import { CHECKPOINT_COMMANDS } from "./checkpoints/codec.ts";
 import { type Command, COMMAND_TYPES, type CommandType, type StampedCommand } from "./command.ts";
 import { FEATURE_COMMANDS } from "./features/codec.ts";
@@ -141,8 +147,4 @@ function isCommandType(name: string): name is CommandType {
 
 function isTime(at: Millis): boolean {
   return Number.isFinite(at) && at >= 0;
-}
-
-function dataViewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -1,5 +1,5 @@
 /** An entry of a key file: the key, the time of its first record, the id of that record, and a checksum. */
-import { fnv1aOfBytes, type Millis } from "../../base/mod.ts";
+import { dataViewOf, fnv1aOfBytes, type Millis } from "../../base/mod.ts";
 import { KEY_BYTES, type TakeKey } from "../../steps/mod.ts";
 
 const TIME_AT = KEY_BYTES;
@@ -40,7 +40,7 @@ export class EntryWriter {
 
 /** Skips damaged entries, which could have turned into the key of another record. */
 export function readEntries(bytes: Uint8Array, take: TakeKey): void {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const view = dataViewOf(bytes);
   for (let at = 0; at + ENTRY_BYTES <= bytes.length; at += ENTRY_BYTES) {
     if (view.getInt32(at + CHECKSUM_AT, true) !== checksumAt(bytes, at)) continue;
     const seenAt = view.getFloat64(at + TIME_AT, true);

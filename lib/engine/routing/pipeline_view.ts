@@ -1,5 +1,5 @@
 import { type NodeId, nodeId, RECORD_LIMITS } from "../../base/mod.ts";
-import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import { type PipelineSpec, sourceNamesOf } from "../../model/pipeline/mod.ts";
 import type { ReplicatedState } from "../../cluster/state/mod.ts";
 import { PipelineRoutes } from "./pipeline_routes.ts";
 import { sourceStagesFor } from "./source_route.ts";
@@ -130,10 +130,4 @@ export class PipelineView {
       if (readers?.size === 0) this.#bySourceName.delete(name);
     }
   }
-}
-
-function sourceNamesOf({ stages }: PipelineSpec): string[] {
-  return stages.filter(({ stageType }) => stageType === "source").map(({ selector }) =>
-    selector.serviceName
-  );
 }

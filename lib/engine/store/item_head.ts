@@ -1,4 +1,4 @@
-import { concatBytes, FatalError, type Revision } from "../../base/mod.ts";
+import { concatBytes, dataViewOf, FatalError, type Revision } from "../../base/mod.ts";
 import { decodeRecordId, type RecordId } from "../../model/record/mod.ts";
 import { decodeJson, encodeJson } from "./notes.ts";
 
@@ -39,7 +39,7 @@ export function writeHeadPrefix(
 
 /** Throws FatalError if another version has written it. */
 export function decodeItemHead(head: Uint8Array): ItemHead {
-  const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
+  const view = dataViewOf(head);
   const isWithinTransaction = head[0] === TRANSACTION_KIND;
   if (head.length < HEAD_PREFIX_BYTES || (head[0] !== KIND && !isWithinTransaction)) {
     throw new FatalError(

@@ -1,6 +1,6 @@
 /** Notes are small named values that the record store keeps besides the items. */
 import { Buffer } from "node:buffer";
-import { type Millis, RECORD_LIMITS, type Revision } from "../../base/mod.ts";
+import { dataViewOf, type Millis, RECORD_LIMITS, type Revision } from "../../base/mod.ts";
 import type { PendingWatermark, StoredLedger } from "../buffer/mod.ts";
 import type { FinishedReplays, SourcePosition } from "../../cluster/state/mod.ts";
 
@@ -139,7 +139,7 @@ export function encodeWatermarks(watermarks: readonly PendingWatermark[]): Uint8
 }
 
 export function decodeWatermarks(value: Uint8Array): PendingWatermark[] {
-  const view = new DataView(value.buffer, value.byteOffset, value.byteLength);
+  const view = dataViewOf(value);
   return Array.from({ length: value.length / WATERMARK_BYTES }, (_, i) => {
     const at = i * WATERMARK_BYTES;
     const nanos = view.getInt32(at + 24);

@@ -132,3 +132,9 @@ export const PIPELINE_DEFAULTS = {
 export function isExactlyOnce({ builtin, config }: Pick<Stage, "builtin" | "config">): boolean {
   return builtin !== "" && config.get("exactlyOnce") === "true";
 }
+
+/** The service names of the source stages. */
+export function sourceNamesOf({ stages }: PipelineSpec): string[] {
+  return stages.filter(({ stageType }) => stageType === "source")
+    .map(({ selector }) => selector.serviceName);
+}

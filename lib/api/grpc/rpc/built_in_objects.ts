@@ -2,7 +2,7 @@
 import type { ChangedObject } from "../../../base/auth/mod.ts";
 import type { ReplicatedState } from "../../../cluster/state/mod.ts";
 import { usesNodeRights } from "../../../engine/catalog/mod.ts";
-import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
+import { type PipelineSpec, sourceNamesOf } from "../../../model/pipeline/mod.ts";
 
 /** The id of a built-in source is that of its pipeline, a slash, and that of its stage. */
 export function mayBeBuiltInSource(sourceId: string): boolean {
@@ -31,15 +31,10 @@ export function findSharedSource(state: ReplicatedState, spec: PipelineSpec): st
   const nameOf = (source: string): string => state.services.get(source)?.name ?? source;
   const taken = new Set(
     [...state.pipelines.values()].filter((other) => usesNodeRights(other.spec))
-      .flatMap((other) => sourcesOf(other.spec)).flatMap((source) => [source, nameOf(source)]),
+      .flatMap((other) => sourceNamesOf(other.spec)).flatMap((source) => [source, nameOf(source)]),
   );
   // The pipeline of a built-in source can also be created later.
-  return sourcesOf(spec).find((source) =>
+  return sourceNamesOf(spec).find((source) =>
     mayBeBuiltInSource(source) || taken.has(source) || taken.has(nameOf(source))
   );
-}
-
-function sourcesOf({ stages }: PipelineSpec): string[] {
-  return stages.filter(({ stageType }) => stageType === "source")
-    .map(({ selector }) => selector.serviceName);
 }

@@ -1,6 +1,6 @@
 /** Encoding of requests between members. Between versions, tags and formats must not change. */
 import { decode, encode } from "@msgpack/msgpack";
-import { ConveyorError, type NodeId, type Revision } from "../../../base/mod.ts";
+import { ConveyorError, dataViewOf, type NodeId, type Revision } from "../../../base/mod.ts";
 import type { MembershipChange } from "../../raft/mod.ts";
 import { decodeOutcome, encodeOutcome } from "../../state/mod.ts";
 import type {
@@ -161,7 +161,7 @@ export function encodeProposalResult({ outcome, revision }: ProposalResult): Uin
 }
 
 export function decodeProposalResult(bytes: Uint8Array): ProposalResult {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const view = dataViewOf(bytes);
   const revision: Revision = view.getFloat64(0);
   return { outcome: decodeOutcome(bytes.subarray(8)), revision };
 }
@@ -173,7 +173,7 @@ export function encodeRevision(revision: Revision): Uint8Array {
 }
 
 export function decodeRevision(bytes: Uint8Array): Revision {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getFloat64(0);
+  return dataViewOf(bytes).getFloat64(0);
 }
 
 /** The property names of `ClusterStatus` are part of the format. */

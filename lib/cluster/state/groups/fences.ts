@@ -1,5 +1,5 @@
 /** Refuses the calls of members that have lost their partitions. */
-import { type CommandRefusal, refuse } from "../command.ts";
+import { type CommandRefusal, quote, refuse } from "../command.ts";
 import { type ConsumerGroup, type Generation, getMember } from "./group.ts";
 import type { ReadonlyGroupTable } from "./group_table.ts";
 
@@ -62,8 +62,4 @@ export function staleGeneration(
     "aborted",
     `generation ${generation} of group ${quote(groupId)} is not the current one, ${current}`,
   );
-}
-
-function quote(id: string): string {
-  return JSON.stringify(id);
 }

@@ -1,6 +1,6 @@
 /** How commands change consumer groups. A partition never has two owners. */
 import { equalItems, GROUP_LIMITS, type Revision } from "../../../base/mod.ts";
-import { type ApplyContext, type CommandRefusal, refuse } from "../command.ts";
+import { type ApplyContext, type CommandRefusal, quote, refuse } from "../command.ts";
 import type { ServiceEffect, ServiceEvent } from "../event.ts";
 import { ownedPartitionsIn, setPartitionsIn } from "../services/owned_partitions.ts";
 import { checkRegistration, noSuchService } from "../services/rules.ts";
@@ -328,8 +328,4 @@ function refused(outcome: CommandRefusal): GroupEffect {
 
 function exhausted(message: string): CommandRefusal {
   return refuse("resource_exhausted", message);
-}
-
-function quote(id: string): string {
-  return JSON.stringify(id);
 }

@@ -6,6 +6,7 @@ import {
   type Command,
   type CommandRefusal,
   type Outcome,
+  quote,
   refuse,
 } from "../command.ts";
 import type { VersionRules } from "../version_rules.ts";
@@ -294,8 +295,4 @@ function refused(outcome: CommandRefusal) {
 
 function noSuchPipeline(id: string): CommandRefusal {
   return refuse("not_found", `pipeline ${quote(id)} not found`);
-}
-
-function quote(id: string): string {
-  return JSON.stringify(id);
 }

@@ -1,5 +1,5 @@
 import type { Stage } from "../../../model/pipeline/mod.ts";
-import { type CommandRefusal, refuse } from "../command.ts";
+import { type CommandRefusal, quote, refuse } from "../command.ts";
 import type { ReplicatedState } from "../state.ts";
 import { findHealthyService, localServiceKey, stageKey } from "./assignment_planner.ts";
 import type { SidecarPageQuery } from "./queries.ts";
@@ -145,8 +145,4 @@ const HINDRANCE_TEXTS = {
 
 function notFound(message: string): CommandRefusal {
   return refuse("not_found", message);
-}
-
-function quote(id: string): string {
-  return JSON.stringify(id);
 }

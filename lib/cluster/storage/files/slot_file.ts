@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { DamagedDataError } from "../../../base/mod.ts";
+import { DamagedDataError, dataViewOf } from "../../../base/mod.ts";
 import { PRIVATE_FILE_MODE } from "../../../base/private_files/mod.ts";
 
 /** A slot contains a sequence number (8 bytes), the body, and a checksum (4 bytes). */
@@ -75,7 +75,7 @@ export class SlotFile {
   }
 
   #sequenceOf(slot: Uint8Array): number | undefined {
-    const view = new DataView(slot.buffer, slot.byteOffset, slot.length);
+    const view = dataViewOf(slot);
     const checksumAt = slot.length - CHECKSUM_BYTES;
     const isIntact = crc32(slot.subarray(0, checksumAt)) === view.getUint32(checksumAt);
     return isIntact ? view.getFloat64(0) : undefined;

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { FatalError, type LogIndex } from "../../../base/mod.ts";
+import { dataViewOf, FatalError, type LogIndex } from "../../../base/mod.ts";
 import type { Entry, EntryKind } from "../../raft/mod.ts";
 
 const KINDS: readonly EntryKind[] = ["noop", "command", "membership"];
@@ -62,7 +62,7 @@ export function* decodeEntries(
 
 /** Decodes the entry at the start of `bytes`. */
 function decodeEntry(index: LogIndex, bytes: Uint8Array, previous: number): DecodedEntry {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const view = dataViewOf(bytes);
   const kind = bytes.length >= HEADER_BYTES ? KINDS[view.getUint8(8)] : undefined;
   if (kind === undefined || view.getUint8(9) !== 1) {
     throw new FatalError(`log entry ${index} is damaged: unknown format`);

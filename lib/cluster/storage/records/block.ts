@@ -2,7 +2,12 @@
  * On-disk format of items: blocks with one value for all heads, and separate values for payloads.
  */
 import { crc32 } from "node:zlib";
-import { DamagedDataError, type FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
+import {
+  DamagedDataError,
+  dataViewOf,
+  type FatalError,
+  STORAGE_LIMITS,
+} from "../../../base/mod.ts";
 import type { ItemPosition, ItemState } from "./record_store.ts";
 
 /** Maximum number of items per block. An item's position is block id * BLOCK_ITEMS + index. */
@@ -117,7 +122,7 @@ export type DecodedHeads = { readonly block: Block; readonly heads: readonly Uin
 
 /** Throws FatalError if the value is damaged or belongs to another block. */
 export function decodeHeads(id: number, bytes: Uint8Array): DecodedHeads {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const view = dataViewOf(bytes);
   const readable = bytes.length >= HEADER_BYTES && view.getUint8(0) === FORMAT;
   const expected = readable
     ? checksumOf(id, "heads", bytes.subarray(0, 5), bytes.subarray(HEADER_BYTES))
@@ -152,7 +157,7 @@ export function encodeStates(id: number, states: Uint32Array): Uint8Array {
 
 /** Throws FatalError if the value is damaged or belongs to another block. */
 export function decodeStates(id: number, bytes: Uint8Array, count: number): Uint32Array {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const view = dataViewOf(bytes);
   const isIntact = bytes.length === 4 + count * 4 &&
     view.getUint32(0) === checksumOf(id, "states", bytes.subarray(4));
   if (!isIntact) throw damagedError(`the states of block ${id}`);

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { concatBytes, splitBytes, STORAGE_LIMITS } from "../../../base/mod.ts";
+import { concatBytes, dataViewOf, splitBytes, STORAGE_LIMITS } from "../../../base/mod.ts";
 import type { KvMutation } from "../files/kv_batch.ts";
 import { addChecksum, verifyChecksum } from "./block.ts";
 import { originOfCopy } from "./copied_letters.ts";
@@ -174,7 +174,7 @@ function toSelector({ pipelineId, stageId, after }: DeadLetterQuery): Deno.KvLis
 
 function decodeDeadLetter(key: DeadLetterKey, value: unknown) {
   const bytes = verifyChecksum(checksumName(key), value);
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const view = dataViewOf(bytes);
   const info = bytes.subarray(HEADER_BYTES);
   return {
     parts: view.getUint32(0),

@@ -1,5 +1,5 @@
 /** Reads and writes the values of the records database. */
-import { DamagedDataError, FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
+import { DamagedDataError, dataViewOf, FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
 import type { KvBatch, KvMutation } from "../files/kv_batch.ts";
 import {
   addChecksum,
@@ -77,7 +77,7 @@ export async function getNumber(
   const { value } = await kv.get(KEYS[name]).catch(throwUnreadable);
   if (value === null) return defaultValue;
   const bytes = verifyChecksum(name, value);
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getFloat64(0);
+  return dataViewOf(bytes).getFloat64(0);
 }
 
 /** The values under `prefix`. Throws FatalError if one cannot be read or has the wrong type. */

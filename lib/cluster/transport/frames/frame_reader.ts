@@ -3,12 +3,13 @@
  * The checksum is necessary because TCP's own has only 16 bits and misses some errors.
  */
 import { crc32 } from "node:zlib";
+import { dataViewOf } from "../../../base/mod.ts";
 
 export const HEADER_BYTES = 8;
 
 /** Fills in the first `HEADER_BYTES` bytes of `frame`; the body must already follow them. */
 export function fillHeader(frame: Uint8Array): Uint8Array {
-  const view = viewOf(frame);
+  const view = dataViewOf(frame);
   view.setUint32(0, frame.length - HEADER_BYTES);
   view.setUint32(4, crc32(frame.subarray(HEADER_BYTES)));
   return frame;
@@ -87,7 +88,7 @@ export class FrameReader {
 
   #deliver(frame: Uint8Array): "continue" | StopReason {
     const body = frame.subarray(HEADER_BYTES);
-    if (viewOf(frame).getUint32(4) !== crc32(body)) return "checksum";
+    if (dataViewOf(frame).getUint32(4) !== crc32(body)) return "checksum";
     return this.onBody(body) ? "continue" : "stopped";
   }
 }
@@ -101,9 +102,5 @@ function errorOf(reason: StopReason): FrameError | undefined {
 /** Size of the frame at `at` including its header, or of the header alone if it is incomplete. */
 function frameSize(bytes: Uint8Array, at: number): number {
   if (bytes.length - at < HEADER_BYTES) return HEADER_BYTES;
-  return HEADER_BYTES + viewOf(bytes).getUint32(at);
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return HEADER_BYTES + dataViewOf(bytes).getUint32(at);
 }
