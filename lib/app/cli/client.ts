@@ -236,6 +236,17 @@ export async function withClient<T>(
   }
 }
 
+/** Makes one call on a connection of its own. */
+export function callOnce<Request, Response>(
+  servers: readonly Address[],
+  io: Io,
+  method: ClientMethod<Request, Response>,
+  request: Request,
+  timeoutMs?: number,
+): Promise<Response> {
+  return withClient(servers, io, (client) => client.call(method, request, timeoutMs));
+}
+
 /** Resolves with undefined once the client is connected, or with an error message. */
 function waitUntilReady(client: Client, deadline: number): Promise<string | undefined> {
   const channel = client.getChannel();

@@ -1,6 +1,6 @@
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { checkpointNotFound } from "../../../api/table/mod.ts";
-import { withClient } from "../client.ts";
+import { callOnce } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { formatCount } from "../output/format.ts";
@@ -24,11 +24,7 @@ export async function saveCheckpoint(
   }
   await checkTarget(file, io);
   const { GetCheckpoint } = loadProtos().checkpoint;
-  const { found, checkpoint_id, data } = await withClient(
-    servers,
-    io,
-    (client) => client.call(GetCheckpoint, { service_id }),
-  );
+  const { found, checkpoint_id, data } = await callOnce(servers, io, GetCheckpoint, { service_id });
   if (!found) throw checkpointNotFound(service_id);
   if (file === STDOUT) {
     await io.outBytes(data).catch((error: unknown) => {

@@ -1,7 +1,7 @@
 import type { CreateTokenRequest } from "../../../../../proto/gen/conveyor_etl/access/CreateTokenRequest.ts";
 import { type Role, ROLES } from "../../../../base/auth/mod.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { withClient } from "../../client.ts";
+import { callOnce } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT, UsageError } from "../../errors.ts";
 import { formatEnum, formatTime, toPlainData } from "../../output/format.ts";
@@ -28,11 +28,7 @@ async function create(name: string, invocation: Invocation, io: Io): Promise<num
     expires_after: parseExpiry(flagValues.get("expires")?.at(-1)),
     certificate,
   };
-  const { token } = await withClient(
-    servers,
-    io,
-    (client) => client.call(loadProtos().access.CreateToken, request),
-  );
+  const { token } = await callOnce(servers, io, loadProtos().access.CreateToken, request);
   const data = { name, role, only: request.only, ...(certificate ? {} : { token }) };
   printResult(io, invocation, data, () => {
     return certificate ? `certificates with the name ${name} have the role ${role}` : token;
@@ -41,11 +37,7 @@ async function create(name: string, invocation: Invocation, io: Io): Promise<num
 }
 
 async function list(invocation: Invocation, io: Io): Promise<number> {
-  const { tokens } = await withClient(
-    invocation.servers,
-    io,
-    (client) => client.call(loadProtos().access.ListTokens, {}),
-  );
+  const { tokens } = await callOnce(invocation.servers, io, loadProtos().access.ListTokens, {});
   printResult(io, invocation, { tokens: toPlainData(tokens) }, () =>
     formatTable(
       ["NAME", "KIND", "ROLE", "ONLY", "CREATED", "EXPIRES"],
@@ -63,11 +55,7 @@ async function list(invocation: Invocation, io: Io): Promise<number> {
 }
 
 async function revoke(name: string, invocation: Invocation, io: Io): Promise<number> {
-  await withClient(
-    invocation.servers,
-    io,
-    (client) => client.call(loadProtos().access.RevokeToken, { name }),
-  );
+  await callOnce(invocation.servers, io, loadProtos().access.RevokeToken, { name });
   printResult(io, invocation, { name, action: "revoked" }, () => `token ${name} revoked`);
   return EXIT.ok;
 }

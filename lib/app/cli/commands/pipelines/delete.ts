@@ -1,5 +1,5 @@
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { withClient } from "../../client.ts";
+import { callOnce } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import { escapeControlCharacters } from "../../output/format.ts";
@@ -13,11 +13,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const row = findOperation("delete", kind);
   if (row !== undefined) return await runDeclared(row, invocation, io);
   const { DeletePipeline } = loadProtos().admin;
-  const { success, error } = await withClient(
-    servers,
-    io,
-    (client) => client.call(DeletePipeline, { pipeline_id, force }),
-  );
+  const { success, error } = await callOnce(servers, io, DeletePipeline, { pipeline_id, force });
   if (!success) throw new CommandError(error);
   if (error !== "") io.err(`${escapeControlCharacters(error)}\n`);
   const data = { pipeline_id, action: "deleted" };

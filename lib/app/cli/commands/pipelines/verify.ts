@@ -4,7 +4,7 @@ import {
   describeResult,
   toVerification,
 } from "../../../../api/operations/verification.ts";
-import { withClient } from "../../client.ts";
+import { callOnce } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
@@ -18,11 +18,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [pipeline_id = "", table = ""], servers, flagValues } = invocation;
   const request = { pipeline_id, table, repair: flagValues.has("repair") };
   const { equal, tables } = toVerification(
-    await withClient(
-      servers,
-      io,
-      (client) => client.call(loadProtos().admin.VerifyPipeline, request, TIMEOUT_MS),
-    ),
+    await callOnce(servers, io, loadProtos().admin.VerifyPipeline, request, TIMEOUT_MS),
   );
   printResult(io, invocation, { pipeline_id, equal, tables }, () => {
     const rows = tables.map((it) => [it.table, it.stage_id, String(it.rows), describeResult(it)]);

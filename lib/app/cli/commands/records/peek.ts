@@ -1,7 +1,7 @@
 import type { WaitingRecord__Output } from "../../../../../proto/gen/conveyor_etl/router/WaitingRecord.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { formatRecordId } from "../../../../api/operations/mod.ts";
-import { withClient } from "../../client.ts";
+import { callOnce } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import { formatTime } from "../../output/format.ts";
@@ -23,10 +23,11 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     limit: limit === Infinity ? 0 : Math.min(limit, MAX_UINT32),
     where,
   };
-  const { records, counts, unreachable_nodes: unreachable } = await withClient(
+  const { records, counts, unreachable_nodes: unreachable } = await callOnce(
     servers,
     io,
-    (client) => client.call(loadProtos().admin.ListWaitingRecords, request),
+    loadProtos().admin.ListWaitingRecords,
+    request,
   );
   const empty = where === "" ? "no waiting records" : "no waiting record matches";
   const rows = records.map(({ record, node_id, since }) => [
