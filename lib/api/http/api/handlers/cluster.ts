@@ -4,7 +4,7 @@ import type { ClusterNode } from "../contract.ts";
 import { toEnum, toHeldPartition, toTime } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
 
-export const CLUSTER_HANDLERS: Handlers<"GET /api/cluster"> = {
+export const CLUSTER_HANDLERS = {
   "GET /api/cluster": async (_parameters, { grpc }) => {
     const status = await grpc.call(loadProtos().admin.GetClusterStatus, {});
     return {
@@ -22,7 +22,7 @@ export const CLUSTER_HANDLERS: Handlers<"GET /api/cluster"> = {
       held: status.held.map(toHeldPartition),
     };
   },
-};
+} satisfies Partial<Handlers>;
 
 function toNode(node: NodeStatus__Output): ClusterNode {
   return {

@@ -2,7 +2,6 @@ import { loadProtos } from "../../../grpc/rpc/protos.ts";
 import { type Cutover, formatPlan, readCutover } from "../../../operations/mod.ts";
 import type { ApiCaller, Handlers } from "../handler.ts";
 
-type CutoverRoute = `POST /api/pipelines/{id}/cutover${"" | "/plan" | "/prepare"}`;
 type Input = {
   readonly id: string;
   readonly strict?: boolean | undefined;
@@ -11,12 +10,12 @@ type Input = {
   readonly accept?: string[] | undefined;
 };
 
-export const CUTOVER_HANDLERS: Handlers<CutoverRoute> = {
+export const CUTOVER_HANDLERS = {
   "POST /api/pipelines/{id}/cutover/plan": (input, { grpc }) => call("PlanCutover", input, grpc),
   "POST /api/pipelines/{id}/cutover/prepare": (input, { grpc }) =>
     call("PrepareCutover", input, grpc),
   "POST /api/pipelines/{id}/cutover": (input, { grpc }) => call("FinishCutover", input, grpc),
-};
+} satisfies Partial<Handlers>;
 
 async function call(
   method: `${"Plan" | "Prepare" | "Finish"}Cutover`,

@@ -19,11 +19,7 @@ import type { Handlers, Parameters } from "../handler.ts";
 
 const { pageSize, deadLettersPerRequest: limit } = API_LIMITS;
 
-type DeadLetterRoute =
-  | `GET /api/dead-letters${"" | "/reasons" | "/search" | "/{pipeline_id}/{id}"}`
-  | `POST /api/dead-letters/${"replay" | "discard"}${"" | "-matching"}`;
-
-export const DEAD_LETTER_HANDLERS: Handlers<DeadLetterRoute> = {
+export const DEAD_LETTER_HANDLERS = {
   "GET /api/dead-letters": async (parameters, { grpc }) => {
     const { pipeline_id, stage_id = "", reason = "", limit = pageSize, after = "" } = parameters;
     const request = { pipeline_id, stage_id, reason, limit, after };
@@ -109,7 +105,7 @@ export const DEAD_LETTER_HANDLERS: Handlers<DeadLetterRoute> = {
     const response = await grpc.call(DiscardMatchingDeadRecords, toSearchRequest(search));
     return { discarded: Number(response.matched), ...toSearchProgress(response) };
   },
-};
+} satisfies Partial<Handlers>;
 
 function toSearchRequest(search: Parameters<"POST /api/dead-letters/discard-matching">) {
   const { pipeline_id, stage_id = "", reason = "", where, after = "" } = search;

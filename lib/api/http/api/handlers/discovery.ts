@@ -11,7 +11,7 @@ type TargetGroup = Output<DiscoveryRoute>[number];
 
 const PREFIX = "__meta_conveyor_";
 
-export const DISCOVERY_HANDLERS: Handlers<DiscoveryRoute> = {
+export const DISCOVERY_HANDLERS = {
   "GET /api/discovery/prometheus": async ({ name = "", type, health, label }, { grpc }) => {
     const [, key, value = ""] = /^([^=]+)=(.*)$/s.exec(label ?? "") ?? [];
     const filter = {
@@ -31,7 +31,7 @@ export const DISCOVERY_HANDLERS: Handlers<DiscoveryRoute> = {
     } while (after !== "");
     return groups.filter(({ labels }) => !health || labels[`${PREFIX}health`] === health);
   },
-};
+} satisfies Partial<Handlers>;
 
 function toTargetGroup(
   { identity, endpoint, metadata, health }: RegisteredService__Output,

@@ -2,7 +2,7 @@ import { loadProtos } from "../../../grpc/rpc/protos.ts";
 import { toTime } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
 
-export const HISTORY_HANDLERS: Handlers<"GET /api/pipelines/{id}/history"> = {
+export const HISTORY_HANDLERS = {
   "GET /api/pipelines/{id}/history": async ({ id: pipeline_id, minutes = 0 }, { grpc }) => {
     const { GetPipelineHistory } = loadProtos().admin;
     const history = await grpc.call(GetPipelineHistory, { pipeline_id, minutes });
@@ -25,4 +25,4 @@ export const HISTORY_HANDLERS: Handlers<"GET /api/pipelines/{id}/history"> = {
       unreachable_nodes: history.unreachable_nodes.map(Number),
     };
   },
-};
+} satisfies Partial<Handlers>;

@@ -4,14 +4,14 @@ import { loadPipelines } from "../../../operations/load_pipelines.ts";
 import type { Output, PipelineChange } from "../contract.ts";
 import type { ApiCaller, Handlers } from "../handler.ts";
 
-export const MANIFEST_HANDLERS: Handlers<`POST /api/manifests/${"validate" | "apply"}`> = {
+export const MANIFEST_HANDLERS = {
   "POST /api/manifests/validate": ({ manifest }, { grpc }) =>
     applyManifest(grpc, manifest, () => ({ isDryRun: true })),
   "POST /api/manifests/apply": ({ manifest, versions = {} }, { grpc }) =>
     applyManifest(grpc, manifest, (id) => {
       return { isDryRun: false, expectedVersion: versions[id]?.toString() };
     }),
-};
+} satisfies Partial<Handlers>;
 
 /** Pipelines fail independently; with an error in a manifest, none is applied. */
 async function applyManifest(

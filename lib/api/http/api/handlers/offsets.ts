@@ -6,12 +6,7 @@ import type { PartitionOffset } from "../contract.ts";
 import { toTime } from "../convert.ts";
 import type { ApiCaller, Handlers } from "../handler.ts";
 
-type OffsetRoute =
-  | "GET /api/offsets"
-  | "POST /api/offsets/{source_id}/reset"
-  | "DELETE /api/offsets/{source_id}";
-
-export const OFFSET_HANDLERS: Handlers<OffsetRoute> = {
+export const OFFSET_HANDLERS = {
   "GET /api/offsets": async ({ source_id, name = "", limit, after = "" }, { grpc }) => {
     const { ListSources } = loadProtos().checkpoint;
     const { source_ids, next } = source_id === undefined
@@ -43,7 +38,7 @@ export const OFFSET_HANDLERS: Handlers<OffsetRoute> = {
     });
     return { source_id, deleted_partitions: deleted };
   },
-};
+} satisfies Partial<Handlers>;
 
 async function offsetsOf(grpc: ApiCaller, source_id: string): Promise<PartitionOffset[]> {
   const { GetSourceOffset } = loadProtos().checkpoint;

@@ -11,14 +11,7 @@ import { pipelineStateOf } from "./pipeline_state.ts";
 import { toPipeline } from "./pipeline_details.ts";
 import { toVerification } from "../verification.ts";
 
-type PipelineRoute =
-  | "GET /api/problems"
-  | "GET /api/pipelines"
-  | `${"GET" | "DELETE"} /api/pipelines/{id}`
-  | `GET /api/pipelines/{id}/${"manifest" | "waiting"}`
-  | `POST /api/pipelines/{id}/${"disable" | "verify"}`;
-
-export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
+export const PIPELINE_HANDLERS = {
   "GET /api/problems": async (_parameters, { grpc }) => {
     const { problems } = await grpc.call(loadProtos().admin.ListProblems, {});
     return { problems: problems.map(fromWireProblem).map(toProblemJson) };
@@ -81,7 +74,7 @@ export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
     toVerification(
       await grpc.call(loadProtos().admin.VerifyPipeline, { pipeline_id, table, repair }),
     ),
-};
+} satisfies Partial<Handlers>;
 
 function notFound(pipelineId: string): ConveyorError {
   return new ConveyorError("not_found", `pipeline ${JSON.stringify(pipelineId)} not found`);

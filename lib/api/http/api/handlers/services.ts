@@ -10,12 +10,7 @@ import { GroupLags } from "./group_lags.ts";
 
 const { pageSize } = API_LIMITS;
 
-type ServiceRoute =
-  | `GET /api/services${"" | "/{name}"}`
-  | "GET /api/sidecars"
-  | "GET /api/groups";
-
-export const SERVICE_HANDLERS: Handlers<ServiceRoute> = {
+export const SERVICE_HANDLERS = {
   "GET /api/services": async ({ search = "", limit = pageSize, after = "" }, { grpc }) => {
     const { ListServiceNames } = loadProtos().registry;
     const { names, next } = await grpc.call(ListServiceNames, { search, limit, after });
@@ -44,7 +39,7 @@ export const SERVICE_HANDLERS: Handlers<ServiceRoute> = {
       next: next || null,
     };
   },
-};
+} satisfies Partial<Handlers>;
 
 function toInstance(
   { identity, endpoint, metadata, health, assigned_partitions, last_heartbeat }:

@@ -8,7 +8,7 @@ import { requireOwner } from "../../../../base/auth/mod.ts";
 
 let schema: Record<string, unknown> | undefined;
 
-export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/manifests/try"> = {
+export const TRIAL_HANDLERS = {
   "GET /api/manifests/schema": () => Promise.resolve(schema ??= manifestSchema()),
   "POST /api/manifests/try": async (input, { identity, grpc, runTrial }) => {
     requireOwner(identity, "try a manifest");
@@ -54,4 +54,4 @@ export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/m
       })),
     };
   },
-};
+} satisfies Partial<Handlers>;
