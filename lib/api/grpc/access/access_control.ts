@@ -12,7 +12,8 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
 import { checkPageSize, RequestErrors, requireId } from "../rpc/validation.ts";
 import type { ClusterAudit, NodeAuditEvent } from "./cluster_audit.ts";
-import { parseCreateToken, ROLES_TO_WIRE } from "./requests.ts";
+import { parseCreateToken } from "./requests.ts";
+import { toWireEnum } from "../rpc/encoding/enum.ts";
 
 /** `createSecret` returns a new token. */
 export function addAccessControl(
@@ -53,7 +54,7 @@ export function addAccessControl(
 function toWireToken({ name, role, only, hash, createdAt, expiresAt }: Token): WireToken {
   return {
     name,
-    role: ROLES_TO_WIRE[role],
+    role: toWireEnum("ROLE", role),
     only: [...only],
     certificate: hash === undefined,
     created_at: toTimestamp(createdAt),

@@ -1,23 +1,13 @@
 /** Converts AccessControl requests; throws `invalid_argument` that lists all errors. */
-import { isNamePattern, type Role } from "../../../base/auth/mod.ts";
+import { isNamePattern, ROLES } from "../../../base/auth/mod.ts";
 import { type Millis, TOKEN_LIMITS } from "../../../base/mod.ts";
 import type { CreateToken } from "../../../cluster/state/mod.ts";
 import type { CreateTokenRequest__Output } from "../../../../proto/gen/conveyor_etl/access/CreateTokenRequest.ts";
 import type { Duration__Output } from "../../../../proto/gen/google/protobuf/Duration.ts";
 import { checkCount, checkDuration, checkId, parseEnum, RequestErrors } from "../rpc/validation.ts";
+import { byWireName } from "../rpc/encoding/enum.ts";
 
-export const ROLES_TO_WIRE = {
-  viewer: "ROLE_VIEWER",
-  operator: "ROLE_OPERATOR",
-  admin: "ROLE_ADMIN",
-  source: "ROLE_SOURCE",
-  worker: "ROLE_WORKER",
-  sidecar: "ROLE_SIDECAR",
-} as const satisfies Record<Role, string>;
-
-const ROLES_FROM_WIRE: ReadonlyMap<string, Role> = new Map(
-  (Object.entries(ROLES_TO_WIRE) as [Role, string][]).map(([role, name]) => [name, role]),
-);
+const ROLES_FROM_WIRE = byWireName("ROLE", ROLES);
 
 export function parseCreateToken(
   request: CreateTokenRequest__Output,

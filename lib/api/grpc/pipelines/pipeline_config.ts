@@ -1,38 +1,13 @@
 /** Converts pipeline specifications to protobuf messages, for the server and for clients. */
 import type { Endpoint } from "../../../base/mod.ts";
-import type {
-  Condition,
-  LoadBalance,
-  PipelineSpec,
-  RoutingRule,
-  Stage,
-  StageType,
-  WhenFull,
-} from "../../../model/pipeline/mod.ts";
+import type { Condition, PipelineSpec, RoutingRule, Stage } from "../../../model/pipeline/mod.ts";
 import type { Endpoint as WireEndpoint } from "../../../../proto/gen/conveyor_etl/common/Endpoint.ts";
 import type { Condition as WireCondition } from "../../../../proto/gen/conveyor_etl/router/Condition.ts";
 import type { PipelineConfig } from "../../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import type { RoutingRule as WireRule } from "../../../../proto/gen/conveyor_etl/router/RoutingRule.ts";
 import type { Stage as WireStage } from "../../../../proto/gen/conveyor_etl/router/Stage.ts";
 import { toWireOptions } from "./stage_options.ts";
-
-const STAGE_TYPE_TO_WIRE = {
-  source: "STAGE_TYPE_SOURCE",
-  transform: "STAGE_TYPE_TRANSFORM",
-  sink: "STAGE_TYPE_SINK",
-} as const satisfies Record<StageType, string>;
-
-const LOAD_BALANCE_TO_WIRE = {
-  round_robin: "LOAD_BALANCE_ROUND_ROBIN",
-  least_connections: "LOAD_BALANCE_LEAST_CONNECTIONS",
-  weighted_random: "LOAD_BALANCE_WEIGHTED_RANDOM",
-  consistent_hash: "LOAD_BALANCE_CONSISTENT_HASH",
-} as const satisfies Record<LoadBalance, string>;
-
-const WHEN_FULL_TO_WIRE = {
-  pause: "WHEN_FULL_PAUSE",
-  dead_letter: "WHEN_FULL_DEAD_LETTER",
-} as const satisfies Record<WhenFull, string>;
+import { toWireEnum } from "../rpc/encoding/enum.ts";
 
 export function toPipelineConfig(spec: PipelineSpec): PipelineConfig {
   const { deadLetter } = spec;
@@ -59,7 +34,7 @@ export function toPipelineConfig(spec: PipelineSpec): PipelineConfig {
       config: Object.fromEntries(deadLetter.builtIn?.config ?? []),
     },
     max_buffered_records: spec.maxBufferedRecords,
-    when_full: WHEN_FULL_TO_WIRE[spec.whenFull],
+    when_full: toWireEnum("WHEN_FULL", spec.whenFull),
     node_id: spec.nodeId,
     alerts: spec.alerts ? { silence_ms: spec.alerts.silenceMs, lag_ms: spec.alerts.lagMs } : null,
   };
@@ -70,12 +45,12 @@ function toStage(stage: Stage): WireStage {
   return {
     id: stage.id,
     name: stage.name,
-    stage_type: STAGE_TYPE_TO_WIRE[stage.stageType],
+    stage_type: toWireEnum("STAGE_TYPE", stage.stageType),
     service_selector: {
       service_name: selector.serviceName,
       group_id: selector.groupId,
       labels: Object.fromEntries(selector.labels),
-      load_balance: LOAD_BALANCE_TO_WIRE[selector.loadBalance],
+      load_balance: toWireEnum("LOAD_BALANCE", selector.loadBalance),
     },
     routing_rules: stage.routingRules.map(toRoutingRule),
     config: Object.fromEntries(stage.config),

@@ -4,15 +4,12 @@ import {
   alertsField,
   type DeadLetterConfig,
   type Edge,
-  type LoadBalance,
   PIPELINE_DEFAULTS,
   type PipelineSpec,
   type RoutingRule,
   type ServiceSelector,
   type Stage,
-  type StageType,
   validatePipeline,
-  type WhenFull,
 } from "../../../model/pipeline/mod.ts";
 import type {
   CreatePipeline,
@@ -34,26 +31,18 @@ import type { UpdatePipelineRequest__Output } from "../../../../proto/gen/convey
 import { checkId, checkSize, parseEnum, RequestErrors, requireId } from "../rpc/validation.ts";
 import { parseCondition } from "./condition_requests.ts";
 import { parseStageOptions } from "./stage_options.ts";
+import { byWireName } from "../rpc/encoding/enum.ts";
 
-const STAGE_TYPE_FROM_WIRE: ReadonlyMap<string, StageType> = new Map([
-  ["STAGE_TYPE_SOURCE", "source"],
-  ["STAGE_TYPE_TRANSFORM", "transform"],
-  ["STAGE_TYPE_SINK", "sink"],
-]);
+const STAGE_TYPE_FROM_WIRE = byWireName("STAGE_TYPE", ["source", "transform", "sink"]);
 
-const LOAD_BALANCE_FROM_WIRE: ReadonlyMap<string, LoadBalance> = new Map([
-  ["LOAD_BALANCE_UNSPECIFIED", "round_robin"],
-  ["LOAD_BALANCE_ROUND_ROBIN", "round_robin"],
-  ["LOAD_BALANCE_LEAST_CONNECTIONS", "least_connections"],
-  ["LOAD_BALANCE_WEIGHTED_RANDOM", "weighted_random"],
-  ["LOAD_BALANCE_CONSISTENT_HASH", "consistent_hash"],
-]);
+const LOAD_BALANCE_FROM_WIRE = byWireName("LOAD_BALANCE", [
+  "round_robin",
+  "least_connections",
+  "weighted_random",
+  "consistent_hash",
+], "round_robin");
 
-const WHEN_FULL_FROM_WIRE: ReadonlyMap<string, WhenFull> = new Map([
-  ["WHEN_FULL_UNSPECIFIED", "pause"],
-  ["WHEN_FULL_PAUSE", "pause"],
-  ["WHEN_FULL_DEAD_LETTER", "dead_letter"],
-]);
+const WHEN_FULL_FROM_WIRE = byWireName("WHEN_FULL", ["pause", "dead_letter"], "pause");
 
 const NO_SELECTOR: ServiceSelector = {
   serviceName: "",

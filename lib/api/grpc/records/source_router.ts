@@ -1,4 +1,4 @@
-import { CREDIT_TTL_MS, type CreditPriority, type PushRouter } from "../../../engine/mod.ts";
+import { CREDIT_TTL_MS, type PushRouter } from "../../../engine/mod.ts";
 import type { CreditRequest__Output } from "../../../../proto/gen/conveyor_etl/source/CreditRequest.ts";
 import type { CreditResponse } from "../../../../proto/gen/conveyor_etl/source/CreditResponse.ts";
 import type { SourceRouterDefinition } from "../../../../proto/gen/conveyor_etl/source/SourceRouter.ts";
@@ -7,14 +7,10 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { checkId, checkName, parseEnum, RequestErrors } from "../rpc/validation.ts";
 import { PushSession } from "./push.ts";
 import { PushBudget } from "./push_budget.ts";
-import { BACKPRESSURE_LEVEL_TO_WIRE } from "./responses.ts";
 import { decodePush, type PushMessage } from "./source_codec.ts";
+import { byWireName, toWireEnum } from "../rpc/encoding/enum.ts";
 
-const CREDIT_PRIORITY_FROM_WIRE: ReadonlyMap<string, CreditPriority> = new Map([
-  ["CREDIT_PRIORITY_NORMAL", "normal"],
-  ["CREDIT_PRIORITY_HIGH", "high"],
-  ["CREDIT_PRIORITY_CRITICAL", "critical"],
-]);
+const CREDIT_PRIORITY_FROM_WIRE = byWireName("CREDIT_PRIORITY", ["normal", "high", "critical"]);
 
 export function addSourceRouter(
   methods: MethodRegistrar,
@@ -41,7 +37,7 @@ export function addSourceRouter(
       granted_credits: grant.credits,
       total_available: grant.freeCapacity,
       expires_in_ms: CREDIT_TTL_MS,
-      current_pressure: BACKPRESSURE_LEVEL_TO_WIRE[grant.backpressure.level],
+      current_pressure: toWireEnum("BACKPRESSURE_LEVEL", grant.backpressure.level),
     };
   });
 }

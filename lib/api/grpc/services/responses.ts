@@ -1,21 +1,15 @@
-import type { HeartbeatCommand, ServiceName, ServiceType } from "../../../cluster/state/mod.ts";
+import type { HeartbeatCommand, ServiceName } from "../../../cluster/state/mod.ts";
 import type { RouterCommand } from "../../../../proto/gen/conveyor_etl/registry/RouterCommand.ts";
 import type { ServiceName as WireServiceName } from "../../../../proto/gen/conveyor_etl/registry/ServiceName.ts";
 import { toDuration } from "../rpc/encoding/time.ts";
-
-const SERVICE_TYPE_TO_WIRE = {
-  source: "SERVICE_TYPE_SOURCE",
-  transform: "SERVICE_TYPE_TRANSFORM",
-  sink: "SERVICE_TYPE_SINK",
-  lookup: "SERVICE_TYPE_LOOKUP",
-} as const satisfies Record<ServiceType, string>;
+import { toWireEnum } from "../rpc/encoding/enum.ts";
 
 export function toServiceName(
   { name, type, instances, healthy, versions, pipelineIds }: ServiceName,
 ): WireServiceName {
   return {
     name,
-    type: SERVICE_TYPE_TO_WIRE[type],
+    type: toWireEnum("SERVICE_TYPE", type),
     instances,
     healthy,
     versions: [...versions],

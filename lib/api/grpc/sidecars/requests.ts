@@ -17,12 +17,9 @@ import {
   parseEnum,
   RequestErrors,
 } from "../rpc/validation.ts";
+import { byWireName } from "../rpc/encoding/enum.ts";
 
-const LOCAL_SERVICE_TYPE_FROM_WIRE: ReadonlyMap<string, LocalService["serviceType"]> = new Map([
-  ["SERVICE_TYPE_SOURCE", "source"],
-  ["SERVICE_TYPE_TRANSFORM", "transform"],
-  ["SERVICE_TYPE_SINK", "sink"],
-]);
+const LOCAL_SERVICE_TYPE_FROM_WIRE = byWireName("SERVICE_TYPE", ["source", "transform", "sink"]);
 
 export function parseSidecarSpec(
   request: RegisterSidecarRequest__Output,

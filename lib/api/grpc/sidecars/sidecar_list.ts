@@ -17,12 +17,7 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
 import { encodeResponse } from "../rpc/encoding/codec.ts";
 import { encodeChunked } from "../rpc/chunked_response.ts";
-
-const LOCAL_SERVICE_TYPE_TO_WIRE = {
-  source: "SERVICE_TYPE_SOURCE",
-  transform: "SERVICE_TYPE_TRANSFORM",
-  sink: "SERVICE_TYPE_SINK",
-} as const;
+import { toWireEnum } from "../rpc/encoding/enum.ts";
 
 /** SidecarCoordinator.ListSidecars. */
 export function addSidecarList(
@@ -73,7 +68,7 @@ export function toSidecarInfo(
     sidecar_endpoint: sidecar.endpoint,
     local_services: sidecar.localServices.map(({ serviceName, serviceType, endpoint }) => ({
       service_name: serviceName,
-      service_type: LOCAL_SERVICE_TYPE_TO_WIRE[serviceType],
+      service_type: toWireEnum("SERVICE_TYPE", serviceType),
       local_endpoint: endpoint,
     })),
     unhealthy_services: [...sidecar.unhealthyServices],
