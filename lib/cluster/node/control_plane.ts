@@ -17,7 +17,6 @@ import {
   type SaveCheckpoint,
 } from "../state/mod.ts";
 import type { Identity } from "../storage/mod.ts";
-import type { Tracing } from "../../base/telemetry/mod.ts";
 import type { Transport } from "../transport/mod.ts";
 import type {
   AssignmentListener,
@@ -44,9 +43,7 @@ import type {
 import { CheckpointUploader } from "./checkpoints/checkpoint_uploader.ts";
 import { clusterStatus } from "./cluster_status.ts";
 import type { Applier } from "./consensus/applier.ts";
-import type { Leadership } from "./consensus/leadership.ts";
 import type { PeerHealth } from "./consensus/peer_health.ts";
-import type { ProposalQueue } from "./consensus/proposal_queue.ts";
 import type { ReadBarrier } from "./consensus/read_barrier.ts";
 import type { VersionGate } from "./features/version_gate.ts";
 import * as messages from "./forwarding/messages.ts";
@@ -59,11 +56,7 @@ import {
   encodeForwarded,
   type ForwardedRequest,
 } from "./forwarding/request_codec.ts";
-import { RequestHandler } from "./forwarding/request_handler.ts";
-import type { LeaseManager } from "./leases/lease_manager.ts";
-import type { MemberManager } from "./members/member_manager.ts";
-import type { SidecarManager } from "./leases/sidecar_manager.ts";
-import type { OwnerActivity } from "./ownership/owner_activity.ts";
+import { RequestHandler, type RequestHandlerOptions } from "./forwarding/request_handler.ts";
 import { MeasuredConfirmation } from "./ownership/owner_confirmation.ts";
 import type { OwnershipHub } from "./ownership/ownership_hub.ts";
 import { traceProposal } from "./tracing.ts";
@@ -71,20 +64,13 @@ import type { Watches } from "./watches/watches.ts";
 
 const NO_MEMBERS: readonly Member[] = [];
 
-export type ControlPlaneOptions = Timing & {
+export type ControlPlaneOptions = Omit<RequestHandlerOptions, "status"> & Timing & {
   readonly core: RaftCore;
   readonly identity: Identity;
   readonly applier: Applier;
-  readonly leadership: Leadership;
   readonly transport: Pick<Transport, "request">;
-  readonly proposals: ProposalQueue;
   readonly readBarrier: ReadBarrier;
-  readonly gate: VersionGate;
   readonly watches: Watches;
-  readonly leases: LeaseManager;
-  readonly sidecars: SidecarManager;
-  readonly owners: OwnerActivity;
-  readonly memberManager: MemberManager;
   readonly ownershipWatches: OwnershipHub;
   readonly stateListeners: Set<() => void>;
   readonly ownerTimeoutMs: Millis;
@@ -94,7 +80,6 @@ export type ControlPlaneOptions = Timing & {
   readonly maxStateBytes: number;
   /** Maximum size of a log entry. */
   readonly entryBytes: number;
-  readonly tracing: Tracing | undefined;
   /** See `CheckpointUploader`. */
   readonly uploadIdPrefix: string;
 };
@@ -111,11 +96,9 @@ export class NodeControlPlane implements ControlPlane {
     const { identity, leadership, transport, clock, timers, entryBytes } = options;
     this.#leaderClient = new LeaderClient(transport, leadership, timers);
     this.#leader = new LeaderExecutor({
+      ...options,
       nodeId: identity.nodeId,
-      leadership,
       client: this.#leaderClient,
-      clock,
-      timers,
       checkOpen: () => this.#checkOpen(),
     });
     this.#handler = new RequestHandler({

@@ -87,7 +87,7 @@ export class Node {
   #isRemoved = false;
 
   constructor(private readonly options: NodeOptions, recovered: RecoveredNode) {
-    const { stores, settings, clock, timers, rng } = options;
+    const { stores, settings, clock, timers, rng, logger } = options;
     const identity = stores.identity.get();
     const limits = options.limits ?? NODE_LIMITS;
     const core = new RaftCore(
@@ -157,14 +157,27 @@ export class Node {
     const gate = this.#gate = new VersionGate({
       applier: this.#applier,
       timers,
-      logger: options.logger,
+      logger,
       catchUp: (signal) => this.#readBarrier.wait(signal),
       findOldMembers: () => this.#findOldMembers(),
     });
-    const managerOptions = {
-      applier: this.#applier,
+    const parts = {
+      core,
       clock,
       timers,
+      logger,
+      peerHealth,
+      driver: this.#driver,
+      applier: this.#applier,
+      leadership: this.#leadership,
+      transport: this.#transport,
+      proposals: this.#proposals,
+      readBarrier: this.#readBarrier,
+      serviceWatches: this.#serviceWatches,
+      assignmentWatches: this.#assignmentWatches,
+    };
+    const managerOptions = {
+      ...parts,
       propose: async (command: Command) => {
         if (!gate.isOpen && command.type !== "raise_feature_version") throw gate.createRefusal();
         return await this.#proposals.submit(encodeCommand({ at: 0, command }));
@@ -179,58 +192,40 @@ export class Node {
       voters: () => this.members().filter(({ voter }) => voter).map(({ id }) => id),
       askVersion: (peer) => this.controlPlane.askFeatureVersion(peer),
     });
-    this.#retention = new RetentionManager({
-      ...managerOptions,
-      logger: options.logger,
-      settings: options.retention,
-    });
-    this.#leases = new LeaseManager({ ...managerOptions, logger: options.logger });
-    this.#revokes = new RevokeDeadlines({
-      ...managerOptions,
-      time: this.#leases.time,
-      logger: options.logger,
-    });
+    this.#retention = new RetentionManager({ ...managerOptions, settings: options.retention });
+    this.#leases = new LeaseManager(managerOptions);
+    this.#revokes = new RevokeDeadlines({ ...managerOptions, time: this.#leases.time });
     this.#sidecars = new SidecarManager({ ...managerOptions, time: this.#leases.time });
     const { ownerTimeoutMs = OWNER_TIMEOUT_MS } = options;
     this.#owners = new OwnerActivity({
+      ...managerOptions,
+      ownerTimeoutMs,
       voters: () => core.membership?.members.filter((it) => it.voter).map((it) => it.id) ?? [],
-      ...{ ...managerOptions, ownerTimeoutMs },
       members: () => startedMembers(core.membership),
     });
     this.#memberManager = new MemberManager({
       ...managerOptions,
       nodeId: identity.nodeId,
       address: options.port.address,
-      driver: this.#driver,
       electionTimeout: settings.electionTimeout,
       isHealthy: (id) => peerHealth.isHealthy(id),
       isActiveOwner: (id) => this.#owners.isActive(id),
     });
     this.#vanishedWorkers = new VanishedWorkers({
       ...managerOptions,
-      logger: options.logger,
       ownerTimeoutMs,
       isHealthy: (id) => peerHealth.isHealthy(id),
       remove: (id) => this.#memberManager.change({ type: "remove", id, keepsRecords: true }),
     });
     const { maxStateBytes = Infinity } = options;
     this.#stats = new StatsCollector({
+      ...parts,
       maxStateBytes,
-      core,
-      clock,
-      peerHealth,
-      applier: this.#applier,
-      leadership: this.#leadership,
-      proposals: this.#proposals,
       leases: this.#leases,
-      serviceWatches: this.#serviceWatches,
-      assignmentWatches: this.#assignmentWatches,
       snapshot: recovered.snapshot,
     });
     this.#snapshots = createSnapshots(options, {
-      driver: this.#driver,
-      applier: this.#applier,
-      transport: this.#transport,
+      ...parts,
       stats: this.#stats,
       limits,
       lastIndex: recovered.snapshot?.position.index ?? 0,
@@ -241,21 +236,13 @@ export class Node {
       fail: (problem, error) => this.#fail(problem, error),
     });
     this.controlPlane = new NodeControlPlane({
-      core,
+      ...parts,
       identity,
-      applier: this.#applier,
-      leadership: this.#leadership,
-      transport: this.#transport,
-      proposals: this.#proposals,
-      readBarrier: this.#readBarrier,
       gate,
       watches: new Watches({
-        applier: this.#applier,
-        readBarrier: this.#readBarrier,
+        ...parts,
         quorum: this.#quorum,
         sidecarWatches: this.#sidecarWatches,
-        serviceWatches: this.#serviceWatches,
-        assignmentWatches: this.#assignmentWatches,
       }),
       leases: this.#leases,
       sidecars: this.#sidecars,
@@ -264,9 +251,6 @@ export class Node {
       ownershipWatches: this.#ownershipWatches,
       stateListeners: this.#stateListeners,
       ownerTimeoutMs,
-      peerHealth,
-      clock,
-      timers,
       stateBytes: () => getStateBytes(this.#applier.state),
       maxStateBytes,
       tracing: options.tracing,

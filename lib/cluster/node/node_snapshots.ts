@@ -36,23 +36,15 @@ type NodeParts = {
 /** Connects the taking, sending and receiving of snapshots to each other and to the node. */
 export function createSnapshots(options: NodeOptions, parts: NodeParts): NodeSnapshots {
   const { stores, settings, clock, timers, logger } = options;
-  const { driver, applier, transport, stats, limits, lastIndex, tail } = parts;
-  const { recentEvents, onStateReplaced, onMembersReplaced, fail } = parts;
+  const { driver, applier, stats, onStateReplaced, onMembersReplaced, fail } = parts;
   const { core } = driver;
+  const common = { ...parts, clock, timers, store: stores.snapshots };
   const taker = new SnapshotTaker({
-    driver,
-    applier,
-    store: stores.snapshots,
-    recentEvents,
+    ...common,
     interval: settings.snapshotInterval,
     phase: snapshotPhase(stores.identity.get().nodeId, core.membership?.members ?? []),
-    timers,
-    limits,
-    lastIndex,
-    tail,
     isSending: () => sender.isSending,
     replicatedIndex: () => Math.min(...core.peers().map(({ matchIndex }) => matchIndex)),
-    clock,
     onTaken: (snapshot, durationMs) => {
       stats.onSnapshotTaken(snapshot, durationMs);
       const { position: { index }, bytes } = snapshot;
@@ -62,17 +54,12 @@ export function createSnapshots(options: NodeOptions, parts: NodeParts): NodeSna
     onFailure: (error) => fail("the snapshot cannot be written", error),
   });
   const sender = new SnapshotSender({
-    store: stores.snapshots,
-    transport,
-    timers,
-    limits,
+    ...common,
     onEnded: (peer) => void driver.step({ type: "snapshot_failed", peer }),
     onFailure: (error) => fail("the snapshot cannot be read", error),
   });
   const receiver = new SnapshotReceiver({
-    store: stores.snapshots,
-    transport,
-    timers,
+    ...common,
     onReceived: (snapshot, state, history) =>
       driver.restore(snapshot, () => {
         const { position } = snapshot;

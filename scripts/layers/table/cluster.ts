@@ -125,7 +125,7 @@ export const CLUSTER: Layers = {
         folders: ["consensus", "features", "leases", "members", "ownership"],
       },
     },
-    shared: ["api.ts", "logger.ts", "stats.ts", "tracing.ts"],
+    shared: ["api.ts", "logger.ts", "manager_parts.ts", "stats.ts", "tracing.ts"],
   }),
   "cluster/backup": impure({
     purpose: "Format of backups",

@@ -1,16 +1,10 @@
-import type { Cancel, Millis, Timers } from "../../../base/mod.ts";
-import { type Command, countPendingSteps } from "../../state/mod.ts";
-import type { Applier } from "../consensus/applier.ts";
+import type { Cancel, Millis } from "../../../base/mod.ts";
+import { countPendingSteps } from "../../state/mod.ts";
+import type { ManagerParts } from "../manager_parts.ts";
 
 const MAX_CONCURRENT_GROUPS = 64;
 const MAX_CONCURRENT_STEPS = 16;
 const RETRY_MS: Millis = 100;
-
-export type GroupManagerOptions = {
-  readonly applier: Pick<Applier, "state">;
-  readonly timers: Timers;
-  readonly propose: (command: Command) => Promise<unknown>;
-};
 
 /**
  * Rebalances consumer groups while this node is the leader. The state knows which groups have a
@@ -25,7 +19,7 @@ export class GroupManager {
   #isRunning = false;
   #cancelRetry: Cancel | undefined;
 
-  constructor(private readonly options: GroupManagerOptions) {}
+  constructor(private readonly options: ManagerParts) {}
 
   /** Call when this node becomes the leader. */
   start(): void {

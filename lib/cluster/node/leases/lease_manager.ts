@@ -1,10 +1,4 @@
-import {
-  type Cancel,
-  ConveyorError,
-  type Millis,
-  type Timing,
-  toLeaseTtl,
-} from "../../../base/mod.ts";
+import { type Cancel, ConveyorError, type Millis, toLeaseTtl } from "../../../base/mod.ts";
 import {
   type Command,
   getHeartbeatCommands,
@@ -16,12 +10,12 @@ import {
   type ServiceHealth,
 } from "../../state/mod.ts";
 import type { Heartbeat, HeartbeatResult, Registration } from "../api.ts";
-import type { Applier } from "../consensus/applier.ts";
 import type { NodeLogger } from "../logger.ts";
 import type { LeaseStats } from "../stats.ts";
 import { DrainTable, type FinishedDrain } from "./drain_table.ts";
-import { LeaseClock, type LeaseTime } from "./lease_clock.ts";
+import { LeaseClock, type LeaseClockOptions, type LeaseTime } from "./lease_clock.ts";
 import { type LeaseAction, LeaseTable } from "./lease_table.ts";
+import type { ManagerParts } from "../manager_parts.ts";
 
 const CHECK_INTERVAL_MS: Millis = 250;
 /** Leases that a new leader grants in one event-loop turn. */
@@ -39,14 +33,8 @@ const COMMANDS = {
   drained: "end_drain",
 } as const satisfies Record<Action["kind"], Command["type"]>;
 
-export type LeaseManagerOptions = Timing & {
-  readonly applier: Pick<Applier, "state">;
+export type LeaseManagerOptions = LeaseClockOptions & ManagerParts & {
   readonly logger: Pick<NodeLogger, "warn">;
-  readonly propose: (command: Command) => Promise<unknown>;
-  /** Resolves once a majority has confirmed that this node is the leader. */
-  readonly confirmLeadership: () => Promise<void>;
-  /** See `LeaseClock`. */
-  readonly intervalMs: Millis;
 };
 
 /**

@@ -17,17 +17,15 @@ import {
   toSentAssignment,
 } from "../../state/mod.ts";
 import type { SidecarHeartbeat, SidecarHeartbeatResult } from "../api.ts";
-import type { Applier } from "../consensus/applier.ts";
 import { DrainTable } from "./drain_table.ts";
 import type { LeaseTime } from "./lease_clock.ts";
 import { LeaseTable } from "./lease_table.ts";
 import { RepeatSchedule } from "./repeat_schedule.ts";
+import type { ManagerParts } from "../manager_parts.ts";
 
 const CHECK_INTERVAL_MS: Millis = 250;
 
-export type SidecarManagerOptions = Timing & {
-  readonly applier: Pick<Applier, "state">;
-  readonly propose: (command: Command) => Promise<unknown>;
+export type SidecarManagerOptions = ManagerParts & Timing & {
   /** Resolves once a majority has confirmed that this node is the leader. */
   readonly confirmLeadership: () => Promise<void>;
   /** Must run between `start` and `stop`. */

@@ -6,7 +6,6 @@ import {
   type Millis,
   type NodeId,
   type Term,
-  type Timers,
 } from "../../../base/mod.ts";
 import {
   changeMembers,
@@ -17,28 +16,19 @@ import {
   type MembershipChange,
   startedMembers,
 } from "../../raft/mod.ts";
-import {
-  type Command,
-  findWorker,
-  type ForgetNode,
-  isReservedId,
-  isWorker,
-} from "../../state/mod.ts";
-import type { Applier } from "../consensus/applier.ts";
+import { findWorker, type ForgetNode, isReservedId, isWorker } from "../../state/mod.ts";
 import type { RaftDriver } from "../consensus/raft_driver.ts";
 import { CatchUp } from "./catch_up.ts";
+import type { ManagerParts } from "../manager_parts.ts";
 
-export type MemberManagerOptions = {
+export type MemberManagerOptions = ManagerParts & {
   readonly nodeId: NodeId;
   /** This node's Raft address, as the others reach it. */
   readonly address: string;
   readonly driver: Pick<RaftDriver, "core" | "step">;
-  readonly applier: Pick<Applier, "state">;
   readonly clock: Pick<Clock, "monotonic">;
-  readonly timers: Timers;
   readonly electionTimeout: Millis;
   readonly intervalMs: Millis;
-  readonly propose: (command: Command) => Promise<unknown>;
   readonly isHealthy: (id: NodeId) => boolean;
   /** Whether the node may still deliver records of its partitions. */
   readonly isActiveOwner: (id: NodeId) => boolean;

@@ -1,14 +1,12 @@
 import { type Cancel, type Millis, RETENTION_LIMITS, type Timing } from "../../../base/mod.ts";
-import { type AgeState, type Command, findExpiredTokens, findIdleGroups } from "../../state/mod.ts";
-import type { Applier } from "../consensus/applier.ts";
+import { type AgeState, findExpiredTokens, findIdleGroups } from "../../state/mod.ts";
 import type { NodeLogger } from "../logger.ts";
+import type { ManagerParts } from "../manager_parts.ts";
 
 export type RetentionSettings = Pick<AgeState, "groupOffsetsMs" | "expiredTokensMs">;
 
-export type RetentionManagerOptions = Timing & {
-  readonly applier: Pick<Applier, "state">;
+export type RetentionManagerOptions = ManagerParts & Timing & {
   readonly logger: NodeLogger;
-  readonly propose: (command: Command) => Promise<unknown>;
   /** Undefined for a node that removes nothing. */
   readonly settings: RetentionSettings | undefined;
 };
