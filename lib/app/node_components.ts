@@ -51,7 +51,7 @@ import { AllowedFiles } from "../formats/mod.ts";
 import { ON_NODE } from "../steps/mod.ts";
 import { Mirrors } from "../engine/catalog/mod.ts";
 import { FILE_NAMES, openCrashCounter } from "../cluster/storage/mod.ts";
-import { type Logger, openTracing, type Tracing } from "../base/telemetry/mod.ts";
+import { type Env, type Logger, openTracing, type Tracing } from "../base/telemetry/mod.ts";
 import { openOwnerCheck, type OwnerCheck } from "./owner_check.ts";
 
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
@@ -112,13 +112,10 @@ export async function start(
 ): Promise<void> {
   const { node, buffer, grpc } = config;
   const { version, commit = "" } = info;
+  const env: Env = { ...system, logger };
   const metrics = new Metrics({ ...system, build: { version, commit } });
   components.metrics = metrics;
-  const ports = new Ports({
-    ...system,
-    descriptorLimit: knownDescriptorLimit() ?? Infinity,
-    logger,
-  });
+  const ports = new Ports({ ...env, descriptorLimit: knownDescriptorLimit() ?? Infinity });
   components.ports = ports;
   metrics.attach({ resources: { dataDir: node.dataDir, ports } });
   collectStartupGarbage();
@@ -159,6 +156,7 @@ export async function start(
   const savedHistory = await historyFiles.load();
   metrics.attach({ node: components.node });
   const plane = components.node.controlPlane;
+  const parts = { ...env, nodeId, plane };
   const clocks = components.clocks = new ClockMonitor({
     ...system,
     // Workers would ask each other in numbers that grow with their square.
@@ -181,17 +179,14 @@ export async function start(
     ...warnOfStateSize(plane.localState, config.limits.maxStateBytes),
   ];
   components.records = await RecordRouter.start({
-    ...system,
+    ...parts,
     settings: buffer,
     admission,
     gauge: admission,
     startGate: carefulStart,
     makesCopies: config.records.copies > 1,
     ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
-    nodeId,
-    plane,
     store: dir.records,
-    logger,
     onFatal,
   });
   const lent = {
@@ -203,20 +198,17 @@ export async function start(
     env: (name: string) => Deno.env.get(name),
     freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
   };
-  const context = { ...lent, ...system, logger };
+  const context = { ...lent, ...env };
   const mirrors = new Mirrors({ state: () => plane.localState, nodeId, context });
   components.trials = new NodeTrials({ ...lent, mirrors });
   const onLoss = (pipelineId: string): void => components.clusterRecords?.onLoss(pipelineId);
   const stepAccess = { ...lent, mirrors, onLoss };
   const keyFiles = await KeyFiles.open(join(dir.path, FILE_NAMES.keys));
   components.dispatcher = Dispatcher.start({
-    keys: new NodeKeys({ ...system, files: keyFiles, plane, nodeId, clusterId, logger }),
+    keys: new NodeKeys({ ...parts, files: keyFiles, clusterId }),
     stepAccess,
-    ...system,
+    ...parts,
     records: components.records,
-    plane,
-    nodeId,
-    logger,
     certificates: access.serviceCertificates,
     limits: {
       ...findGrowthLimits(memoryUse()),
@@ -226,21 +218,17 @@ export async function start(
   });
   const { records, dispatcher } = components;
   components.sources = SourceManager.start({
-    ...system,
+    ...parts,
     records,
-    plane,
     stepAccess,
-    logger,
     held: dispatcher.held,
     retention: { nodeId, retentionMs: config.retention.filesMs },
   });
   const balancer = components.balancer = Balancer.start({
-    ...system,
-    plane,
+    ...parts,
     records,
     sources: components.sources,
     stepAccess,
-    logger,
     movesPartitions: config.records.balance,
     prefersWorkers: config.records.preferWorkers,
     dispatcher,
@@ -259,8 +247,7 @@ export async function start(
     },
   });
   const history = components.history = new HistoryRecorder({
-    ...system,
-    plane,
+    ...parts,
     history: new History(nodeId, savedHistory),
     files: historyFiles,
     takeReadings: () => {
@@ -272,9 +259,7 @@ export async function start(
   });
   const httpUrl = httpUrlOf(config, components);
   const clusterRecords = new ClusterRecords({
-    ...system,
-    plane,
-    nodeId,
+    ...parts,
     records,
     dispatcher,
     balancer,
@@ -298,15 +283,9 @@ export async function start(
   const listProblems = async (): Promise<readonly Problem[]> => (await problems.survey()).problems;
   if (!isWorker) metrics.attach({ problems: { clusterId, listProblems } });
   components.notifier?.attach({ plane, clusterId, listProblems });
-  components.stopDeletingOffsets = deleteAbandonedOffsets({
-    ...system,
-    nodeId,
-    plane,
-    offsets,
-    logger,
-  });
+  components.stopDeletingOffsets = deleteAbandonedOffsets({ ...parts, offsets });
   components.grpc = await startGrpcServer({
-    ...system,
+    ...parts,
     listenAddr: node.listenAddr.hostPort,
     portShare: ports.share("grpc"),
     isLive: () => ports.dead.length === 0,
@@ -315,7 +294,6 @@ export async function start(
       sidecarHeartbeatIntervalMs: config.sidecars.heartbeatIntervalSecs * 1_000,
     },
     version,
-    plane,
     hasLeader: () => components.node?.hasLeader === true,
     intake: components.records.pushes,
     progress: clusterRecords.progress,
@@ -326,7 +304,7 @@ export async function start(
     history: clusterRecords,
     offsets: clusterRecords.offsets,
     mirrors,
-    cleanUpSource: (id, stage) => cleanUpSource({ ...system, stepAccess, logger }, id, stage),
+    cleanUpSource: (id, stage) => cleanUpSource({ ...env, stepAccess }, id, stage),
     removeNode: (id, force, options) => clusterRecords.removal.remove(id, force, options),
     backups: dir.backups,
     access: access.grpc,
@@ -334,7 +312,6 @@ export async function start(
     metrics: () => metrics.values(),
     admission,
     tracing,
-    logger,
   });
   if (owner.isOwner !== undefined) {
     await owner.files?.publishToken(node.listenAddr.host, components.grpc.port);
@@ -343,20 +320,17 @@ export async function start(
   if (config.dns !== undefined) {
     const { startDnsServer } = await import("../api/dns/mod.ts");
     components.dns = await startDnsServer({
-      ...system,
+      ...parts,
       config: config.dns,
       electionTimeoutMs: config.cluster.electionTimeoutMs,
       portShare: ports.share("dns"),
-      plane,
       hasLeader: () => components.node?.hasLeader === true,
-      logger,
     });
     metrics.attach({ dns: components.dns });
   }
   const { pipelinesDir } = node;
   if (pipelinesDir !== "") {
-    const options = { ...system, dir: pipelinesDir, plane, logger };
-    components.pipelineFiles = PipelineFiles.start(options);
+    components.pipelineFiles = PipelineFiles.start({ ...parts, dir: pipelinesDir });
   }
 }
 

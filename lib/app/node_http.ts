@@ -39,8 +39,9 @@ export function createPostRoutes(components: Components): PostRoutes {
 export async function startHttp(
   { http: { listenAddr, publicHost, isDefaultAddr, hostnames } }: Config,
   components: Components,
-  { version, logger, metrics, stopping, posts, admission, ports }: HttpParts,
+  parts: HttpParts,
 ): Promise<string | undefined> {
+  const { stopping, ports } = parts;
   if (listenAddr === undefined) return undefined;
   const getReadiness = (needsCopies: boolean) => {
     const { node, grpc, clusterRecords } = components;
@@ -65,32 +66,26 @@ export async function startHttp(
     await components.clusterRecords?.progress.usage() ?? []
   );
   const api = access && new HttpApi({
+    ...parts,
     clock: systemClock,
     timers: systemTimers,
     access: access.http,
-    admission,
     calls: () => components.grpc?.calls,
     runTrial: (spec, samples, given) =>
       components.trials?.run(spec, samples, given) ??
         Promise.reject(new ConveyorError("unavailable", "the node is starting", 1_000)),
     stateSize: () => components.node?.controlPlane.localState,
     hostnames: names,
-    version,
-    logger,
   });
   try {
     components.http = await startHttpServer({
+      ...parts,
       host,
       port,
       getReadiness,
-      metrics,
-      posts,
-      admission,
-      stopping,
       api,
       page,
       nodeUrls,
-      logger,
       access: access?.http,
       tls: access?.httpTls,
       hostnames: names,

@@ -34,16 +34,16 @@ import { addReflection, serviceName } from "./standard/reflection.ts";
 /** What only some services need, in addition to the handler context. */
 export type ServiceDependencies = {
   /** Without it, AccessControl is unimplemented. */
-  readonly access: GrpcAccess | undefined;
+  readonly access?: GrpcAccess | undefined;
   /** Without it, BackupService is unimplemented. */
-  readonly backups: BackupFiles | undefined;
+  readonly backups?: BackupFiles | undefined;
   readonly version: string;
   readonly intake: PushRouter;
   readonly metrics: MetricValues;
-  readonly deadRecords: DeadRecordAccess | undefined;
-  readonly search: SearchAccess | undefined;
-  readonly history: HistoryAccess | undefined;
-  readonly taps: TapAccess | undefined;
+  readonly deadRecords?: DeadRecordAccess | undefined;
+  readonly search?: SearchAccess | undefined;
+  readonly history?: HistoryAccess | undefined;
+  readonly taps?: TapAccess | undefined;
   readonly maxMessageSize: number;
   readonly offsets: OffsetChanges;
   readonly removeNode: RemoveNode;

@@ -144,15 +144,8 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const streams = new OpenStreams();
   const calls = new LocalCalls(server);
   const health = registerServices(server, calls, streams, context, {
-    version: options.version,
-    intake: options.intake,
+    ...options,
     metrics: options.metrics ?? (() => Promise.resolve(new Map())),
-    deadRecords: options.deadRecords,
-    search: options.search,
-    history: options.history,
-    taps: options.taps,
-    access,
-    backups: options.backups,
     offsets: options.offsets ?? changesOf(options.plane),
     removeNode: options.removeNode ?? removerOf(options.plane),
     maxMessageSize: settings.maxMessageSize,
@@ -210,7 +203,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
 }
 
 function handlerContext(options: GrpcServerOptions): HandlerContext {
-  const { plane, clock, timers, settings, tracing } = options;
+  const { plane, clock, settings } = options;
   const { observer = {}, progress = NO_PROGRESS } = options;
   const logger = rateLimited(options.logger, { clock, intervalMs: ERROR_LOG_INTERVAL_MS });
   const admission = new AdmissionControl(
@@ -221,18 +214,16 @@ function handlerContext(options: GrpcServerOptions): HandlerContext {
   const audit = options.access?.audit;
   const unreadEvents = new UnreadLimit(settings.maxUnreadBytes ?? GRPC_LIMITS.unreadBytes);
   const unreadResponses = new UnreadLimit(GRPC_LIMITS.unreadResponseBytes);
-  const node = { plane, clock, timers, logger, observer, progress, tracing };
-  const { cleanUpSource, mirrors } = options;
   return {
-    ...node,
-    problems: options.problems,
+    ...options,
+    logger,
+    observer,
+    progress,
     admission,
     guard,
     audit,
     unreadEvents,
     unreadResponses,
-    cleanUpSource,
-    mirrors,
   };
 }
 
