@@ -65,10 +65,6 @@ export function changeMembers(
       if (member.voter) checkQuorum({ ...membership, members: rest }, member, isHealthy);
       return rest;
     }
-    default: {
-      const unknown: never = change;
-      return unknown;
-    }
   }
 }
 

@@ -203,10 +203,6 @@ function effectOnDeadLetters(
       const hasMoved = own?.stage.stageType === "sink" && own.key !== failedIn.key;
       return hasMoved ? note(`a replay of ${letters} goes to its new target`) : undefined;
     }
-    default: {
-      const rest: never = placement;
-      return rest;
-    }
   }
 }
 

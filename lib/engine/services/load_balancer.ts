@@ -32,10 +32,6 @@ export class LoadBalancer {
         return this.#weightedRandom(targets);
       case "consistent_hash":
         return consistentHash(targets, key);
-      default: {
-        const rest: never = strategy;
-        return rest;
-      }
     }
   }
 

@@ -56,10 +56,6 @@ function combine(a: FieldType, b: FieldType): FieldType | undefined {
     }
     case "object":
       return b.kind === "object" ? combineFields(a.fields, b.fields) : undefined;
-    default: {
-      const rest: never = a;
-      return rest;
-    }
   }
 }
 

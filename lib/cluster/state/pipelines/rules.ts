@@ -67,10 +67,6 @@ export function checkPipelineCommand(
       return checkStage(table, command);
     case "resume_pipeline":
       return checkStage(table, command) ?? checkResume(table, command);
-    default: {
-      const unknown: never = command;
-      return unknown;
-    }
   }
 }
 
@@ -91,10 +87,6 @@ export function findUnchanged(
       return changedFields(pipeline.spec, command.spec).length === 0 ? pipeline : undefined;
     case "set_pipeline_enabled":
       return pipeline.spec.enabled === command.enabled ? pipeline : undefined;
-    default: {
-      const unknown: never = command;
-      return unknown;
-    }
   }
 }
 

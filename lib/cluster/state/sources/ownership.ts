@@ -131,10 +131,6 @@ export function changeCopies(
       return copies && { ...rest, copies: { since: copies.since } };
     case "end":
       return current.earlier.length === 0 ? rest : undefined;
-    default: {
-      const other: never = change;
-      return other;
-    }
   }
 }
 
