@@ -74,6 +74,9 @@ export type RecordRouterOptions = LogEnv & {
   readonly onFatal: (error: FatalError) => void;
 };
 
+/** The parts of a node that runs its `RecordRouter`. */
+export type RouterParts = NodeParts & { readonly records: RecordRouter };
+
 type RecoveredParts = Omit<RecoveredRecords, "count"> & {
   readonly buffer: RecordBuffer;
   readonly audiences: Audiences;

@@ -1,20 +1,13 @@
-import {
-  ALERT_LIMITS,
-  type Clock,
-  type Millis,
-  type NodeId,
-  type Problem,
-} from "../../base/mod.ts";
+import { ALERT_LIMITS, type Millis, type Problem } from "../../base/mod.ts";
 import { type Alert, alertIdOf } from "../../cluster/state/mod.ts";
 import type { AlertReceiver } from "./alert_receiver.ts";
 import { AlertSchedule, type Observation } from "./alert_schedule.ts";
 import type { AlertStore } from "./alert_store.ts";
 import type { FailedCalls } from "./failed_calls.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type AlertChannelOptions = {
-  readonly nodeId: NodeId;
+export type AlertChannelOptions = Pick<NodeParts, "nodeId" | "clock"> & {
   readonly afterMs: Millis;
-  readonly clock: Clock;
   readonly store: AlertStore;
   readonly receiver: AlertReceiver;
   readonly failures: FailedCalls;

@@ -1,19 +1,11 @@
-import {
-  ALERT_LIMITS,
-  type Clock,
-  createProblem,
-  type Millis,
-  type Problem,
-} from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
+import { ALERT_LIMITS, createProblem, type Millis, type Problem } from "../../base/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
 
 /** The first two concern `alerts.url`. */
 export type FailureCause = "unreachable" | "refused" | "heartbeat";
 
-export type FailedCallsOptions = {
+export type FailedCallsOptions = Pick<NodeParts, "clock" | "logger"> & {
   readonly afterMs: Millis;
-  readonly clock: Clock;
-  readonly logger: Logger;
 };
 
 /** The latest failure of each cause, as a problem of this node. */

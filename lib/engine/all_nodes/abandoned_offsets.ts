@@ -1,21 +1,10 @@
-import {
-  type Cancel,
-  ConveyorError,
-  type Millis,
-  type NodeId,
-  type Timers,
-} from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import { type Cancel, ConveyorError, type Millis } from "../../base/mod.ts";
 import { publicSourceOf, type ReplicatedState } from "../../cluster/state/mod.ts";
 import type { ClusterOffsets } from "./cluster_offsets.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type AbandonedOffsetsOptions = {
-  readonly nodeId: NodeId;
-  readonly plane: ControlPlane;
+export type AbandonedOffsetsOptions = Pick<NodeParts, "nodeId" | "plane" | "timers" | "logger"> & {
   readonly offsets: Pick<ClusterOffsets, "deleteOffsets">;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 const INTERVAL_MS: Millis = 10_000;

@@ -1,11 +1,11 @@
 import { DELIVERY_LIMITS, type NodeId } from "../../base/mod.ts";
 import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
-import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
+import type { ClusterStatus } from "../../cluster/node/api.ts";
 import { countsDiskOf, findHeldPartitions, type ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Holder } from "../replication/core/mod.ts";
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import { describeDeadLetters } from "../problems/local_problems.ts";
-import type { RecordRouter } from "../record_router.ts";
+import type { RouterParts } from "../record_router.ts";
 import type { RequestOf, ResponseOf } from "../peer_requests.ts";
 import { countCopiedLetters } from "./copied_letters.ts";
 import type { Answers, MemberCalls } from "./member_calls.ts";
@@ -73,11 +73,7 @@ export type LedgerReport = LedgerCounts & {
   readonly unreachable?: readonly NodeId[];
 };
 
-export type ClusterProgressOptions = {
-  readonly plane: ControlPlane;
-  readonly nodeId: NodeId;
-  readonly records: RecordRouter;
-};
+export type ClusterProgressOptions = Pick<RouterParts, "nodeId" | "plane" | "records">;
 
 /** Includes the node that has returned the status. */
 export function findHealthyNodes({ nodeId, members }: ClusterStatus): ReadonlySet<NodeId> {

@@ -1,11 +1,11 @@
 import { Buffer } from "node:buffer";
-import { type Clock, type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
+import { type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
 import { ProtobufWriter } from "../../base/protobuf/mod.ts";
 import { writeTimestamp } from "../../model/record/mod.ts";
 import { decodeDeadRecord } from "../dead_letters/dead_letter_reader.ts";
 import type { DeadLetterRange } from "../dead_letters/dead_letter_manager.ts";
-import type { RecordRouter } from "../record_router.ts";
+import type { RouterParts } from "../record_router.ts";
 import {
   searchedRecord,
   type SearchQuery,
@@ -27,10 +27,7 @@ import type { WaitingQuery } from "./waiting_records.ts";
 
 const NOTHING: SearchResult = { records: [], matched: 0, counts: NO_COUNTS };
 
-export type ClusterSearchOptions = {
-  readonly records: RecordRouter;
-  readonly clock: Clock;
-};
+export type ClusterSearchOptions = Pick<RouterParts, "clock" | "records">;
 
 /** Finds records on all nodes. */
 export class ClusterSearch {

@@ -1,18 +1,14 @@
-import { type Clock, type Millis, type NodeId, PLACEMENT_LIMITS } from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
+import { type Millis, type NodeId, PLACEMENT_LIMITS } from "../../base/mod.ts";
 import { internalSourceOf, type PartitionId, publicSourceOf } from "../../cluster/state/mod.ts";
 import { partitionKey } from "../ownership/partition_queue.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import type { RecordRouter } from "../record_router.ts";
+import type { RouterParts } from "../record_router.ts";
 import { findSourceProblem, findStageProblem } from "./blockages.ts";
 import { afterReturn, type Failures, NO_FAILURES } from "./core/mod.ts";
 import type { Return } from "./messages.ts";
 
-export type ArrivalsOptions = {
-  readonly records: RecordRouter;
+export type ArrivalsOptions = Pick<RouterParts, "clock" | "logger" | "records"> & {
   readonly dispatcher: Dispatcher;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** `refused` or `returning` has changed. */
   readonly onChange: () => void;
 };

@@ -1,13 +1,6 @@
-import {
-  type Cancel,
-  ConveyorError,
-  type Millis,
-  type NodeId,
-  type Timers,
-} from "../../base/mod.ts";
+import { type Cancel, ConveyorError, type Millis, type NodeId } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { startTimeLimit } from "../../base/wait.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import {
@@ -28,16 +21,19 @@ import { Mover } from "./mover.ts";
 import { findDemands, findPlanInput } from "./plan_input.ts";
 import { Planner } from "./planner.ts";
 import { findStandIns } from "./stand_ins.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type BalancerOptions = LoadMeterOptions & Omit<FitnessOptions, "onChange"> & {
-  readonly plane: ControlPlane;
-  readonly sources: SourceManager;
-  readonly timers: Timers;
-  /** False for `records.balance: false`. */
-  readonly movesPartitions: boolean;
-  /** `records.prefer_workers`. */
-  readonly prefersWorkers: boolean;
-};
+export type BalancerOptions =
+  & Pick<NodeParts, "plane" | "timers">
+  & LoadMeterOptions
+  & Omit<FitnessOptions, "onChange">
+  & {
+    readonly sources: SourceManager;
+    /** False for `records.balance: false`. */
+    readonly movesPartitions: boolean;
+    /** `records.prefer_workers`. */
+    readonly prefersWorkers: boolean;
+  };
 
 /** How soon a new leader, a silent node or a changed workload is noticed. */
 const CHECK_MS: Millis = 500;

@@ -1,6 +1,4 @@
-import { BALANCE_LIMITS, type Clock, type Millis, type NodeId } from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import { BALANCE_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
 import {
   getOwnership,
   inPartitionBatches,
@@ -10,17 +8,13 @@ import {
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import { partitionKey } from "../ownership/partition_queue.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import type { RecordRouter } from "../record_router.ts";
+import type { RouterParts } from "../record_router.ts";
 import { findSourceProblem, hasOpenWrites, isTiedToNode } from "./blockages.ts";
 import type { Move, MoveRequest, OfferRequest } from "./messages.ts";
 import { findMobility } from "./mobility.ts";
 
-export type MoverOptions = {
-  readonly plane: ControlPlane;
-  readonly records: RecordRouter;
+export type MoverOptions = Pick<RouterParts, "plane" | "clock" | "logger" | "records"> & {
   readonly dispatcher: Dispatcher;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** Whether this node stops, or leaves the cluster. */
   readonly isEnding: () => boolean;
   /** Whether the built-in source could repeat records if it started again now. */

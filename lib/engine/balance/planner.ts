@@ -1,11 +1,4 @@
-import {
-  BALANCE_LIMITS,
-  type Clock,
-  LOAD_LIMITS,
-  type Millis,
-  type NodeId,
-} from "../../base/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import { BALANCE_LIMITS, LOAD_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
 import { findPresence, getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import { findOverdue, Silences } from "../replication/core/mod.ts";
 import { partitionKey } from "../ownership/partition_queue.ts";
@@ -21,10 +14,9 @@ import {
 } from "./core/mod.ts";
 import type { AssignRequest, Move, MoveRequest, Workload, WorkloadReport } from "./messages.ts";
 import { findPlanInput } from "./plan_input.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type PlannerOptions = {
-  readonly plane: ControlPlane;
-  readonly clock: Clock;
+export type PlannerOptions = Pick<NodeParts, "plane" | "clock"> & {
   readonly pipelines: PipelineView;
   readonly ownerTimeoutMs: Millis;
   /** False for `records.balance: false`. */

@@ -1,15 +1,11 @@
-import { BALANCE_LIMITS, type Clock, type Millis } from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
+import { BALANCE_LIMITS, type Millis } from "../../base/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { findMissingReference, hasReferences, type ReferenceAccess } from "../catalog/mod.ts";
-import type { RecordRouter } from "../record_router.ts";
+import type { RouterParts } from "../record_router.ts";
 import { mobilityOf } from "./mobility.ts";
 
-export type SecretChecksOptions = {
-  readonly records: RecordRouter;
+export type SecretChecksOptions = Pick<RouterParts, "clock" | "logger" | "records"> & {
   readonly stepAccess: ReferenceAccess;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** `missing` has changed. */
   readonly onChange: () => void;
 };

@@ -1,15 +1,12 @@
 /** Pushes, hand-overs and holders of copies claim partitions without the plan. Those claims ask here first. */
 import type { NodeId } from "../../base/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
 import { findPresence } from "../../cluster/state/mod.ts";
-import type { RecordRouter } from "../record_router.ts";
+import type { RouterParts } from "../record_router.ts";
 import type { Fitness } from "./fitness.ts";
 import type { OfferRequest } from "./messages.ts";
 import { findMobility } from "./mobility.ts";
 
-export type StandInOptions = {
-  readonly plane: ControlPlane;
-  readonly records: RecordRouter;
+export type StandInOptions = Pick<RouterParts, "plane" | "records"> & {
   readonly fitness: Fitness;
   /** Returns the sources whose partitions the node can take now. */
   readonly offer: (target: NodeId, request: OfferRequest) => Promise<readonly string[]>;

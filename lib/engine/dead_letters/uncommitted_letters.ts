@@ -1,18 +1,15 @@
-import type { Millis, NodeId, Timers } from "../../base/mod.ts";
+import type { Millis } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { committedOffsetsOf, getOwnership } from "../../cluster/state/mod.ts";
 import type { StoredDeadLetter } from "../../cluster/storage/mod.ts";
-import type { RecordBuffer } from "../buffer/mod.ts";
 import type { DeadLetterIndex } from "../store/dead_letter_index.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type UncommittedLettersOptions = {
-  readonly nodeId: NodeId;
+export type UncommittedLettersOptions = Pick<NodeParts, "nodeId" | "buffer" | "timers"> & {
   readonly plane: Pick<ControlPlane, "localState" | "localMembers">;
-  readonly buffer: RecordBuffer;
   readonly deadLetterIndex: DeadLetterIndex;
-  readonly timers: Timers;
 };
 
 const COMMIT_WAIT_MS: Millis = 1_000;

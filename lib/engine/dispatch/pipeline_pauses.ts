@@ -1,5 +1,3 @@
-import type { Clock } from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import {
   type NamedPartition,
@@ -11,11 +9,10 @@ import {
 } from "../../cluster/state/mod.ts";
 import { type Partition, partitionKey } from "../buffer/mod.ts";
 import type { StageStatus } from "./core/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type PipelinePausesOptions = {
+export type PipelinePausesOptions = Pick<NodeParts, "clock" | "logger"> & {
   readonly plane: Pick<ControlPlane, "localState">;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly events: { replicatePause(command: PausePipeline): Promise<void> };
 };
 

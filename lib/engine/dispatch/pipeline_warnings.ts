@@ -1,16 +1,13 @@
 import { NO_PROBLEMS, type StageProblem } from "../../steps/mod.ts";
-import type { Clock } from "../../base/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
 import { isExactlyOnce } from "../../model/pipeline/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { StageWarnings } from "../routing/stage_warnings.ts";
 import type { ServicePool } from "../services/service_pool.ts";
 import { type CallFailure, describeRepeat, type Doubt, type StageStatus } from "./core/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type PipelineWarningsOptions = {
+export type PipelineWarningsOptions = Pick<NodeParts, "clock" | "logger"> & {
   readonly records: Pick<RecordRouter, "suspensionCount" | "callSignal">;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** Aborted when the node stops. */
   readonly signal: AbortSignal;
 };

@@ -1,4 +1,4 @@
-import { type Clock, type DeliveryLimits, type Revision } from "../../base/mod.ts";
+import type { DeliveryLimits, Revision } from "../../base/mod.ts";
 import {
   concatSlices,
   findWritten,
@@ -8,11 +8,10 @@ import {
   type Slice,
 } from "../buffer/mod.ts";
 import type { BatchResult, DeadLetter } from "./core/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
 import { RecordList, StepRecord, withDeliveryId } from "../../model/record/mod.ts";
 import type { Hold } from "../../steps/mod.ts";
 import type { Ticket } from "../keys/open_batches.ts";
-import type { RecordRouter } from "../record_router.ts";
+import type { RouterParts } from "../record_router.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
 import { entryStagesFor } from "../routing/source_route.ts";
 import type { Deliveries } from "./deliveries.ts";
@@ -21,10 +20,7 @@ import { deletedPipeline } from "./discard_backlog.ts";
 import type { HeldBatches } from "./held_batches.ts";
 import type { TakenBatch } from "./pipeline_driver.ts";
 
-export type StoredBatchOptions = {
-  readonly records: RecordRouter;
-  readonly plane: ControlPlane;
-  readonly clock: Clock;
+export type StoredBatchOptions = Pick<RouterParts, "plane" | "clock" | "records"> & {
   readonly limits: DeliveryLimits;
   readonly held: HeldBatches;
 };

@@ -1,21 +1,13 @@
-import {
-  type Clock,
-  ConveyorError,
-  createProblem,
-  type Millis,
-  type NodeId,
-  type Problem,
-} from "../../base/mod.ts";
+import { ConveyorError, createProblem, type Millis, type Problem } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { withLosses } from "../../cluster/state/mod.ts";
 import { hasDeadLetterSink } from "../../model/pipeline/mod.ts";
 import { OldestLetters } from "../dead_letters/oldest_letters.ts";
 import type { PipelineStats, StageStats } from "../dispatch/pipeline_stats.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type LocalProblemsOptions = {
+export type LocalProblemsOptions = Pick<NodeParts, "nodeId" | "clock"> & {
   readonly plane: Pick<ControlPlane, "localState" | "propose">;
-  readonly nodeId: NodeId;
-  readonly clock: Clock;
   /** A problem that consists of single events ends after this time without one. */
   readonly quietMs: Millis;
 };

@@ -1,7 +1,6 @@
-import { type Millis, type NodeId, PARTITION_BATCH_LIMITS, type Timers } from "../../base/mod.ts";
+import { type Millis, PARTITION_BATCH_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import type { Partition, RecordBuffer } from "../buffer/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import type { Partition } from "../buffer/mod.ts";
 import {
   committedOffsetsOf,
   inPartitionBatches,
@@ -9,22 +8,19 @@ import {
   type PartitionOffset,
 } from "../../cluster/state/mod.ts";
 import type { DeadLetterKey } from "../../cluster/storage/mod.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
 import { ReplicatedCounts } from "./replicated_counts.ts";
 import type { SourcePositions } from "./source_positions.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type OffsetCommitterOptions = {
-  readonly nodeId: NodeId;
-  readonly plane: ControlPlane;
-  readonly buffer: RecordBuffer;
-  readonly writer: RecordWriter;
-  readonly positions: SourcePositions;
-  readonly timers: Timers;
-  readonly logger: Logger;
-  /** Records have left the store. */
-  readonly onRemoved: () => void;
-};
+export type OffsetCommitterOptions =
+  & Pick<NodeParts, "nodeId" | "plane" | "buffer" | "timers" | "logger">
+  & {
+    readonly writer: RecordWriter;
+    readonly positions: SourcePositions;
+    /** Records have left the store. */
+    readonly onRemoved: () => void;
+  };
 
 /** Time between two commits: each is an entry in the Raft log. */
 const COMMIT_INTERVAL_MS: Millis = 50;

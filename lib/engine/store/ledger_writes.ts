@@ -1,16 +1,10 @@
-import type { LedgerChange, RecordBuffer } from "../buffer/mod.ts";
-import type {
-  DeadLetterKey,
-  ItemPosition,
-  RecordStore,
-  RecordWrite,
-} from "../../cluster/storage/mod.ts";
+import type { LedgerChange } from "../buffer/mod.ts";
+import type { DeadLetterKey, ItemPosition, RecordWrite } from "../../cluster/storage/mod.ts";
 import { encodeLedger, NOTE_KEYS } from "./notes.ts";
 import type { StoreRepair } from "./store_repair.ts";
+import type { NodeParts } from "../node_parts.ts";
 
-export type LedgerWritesOptions = {
-  readonly buffer: RecordBuffer;
-  readonly store: RecordStore;
+export type LedgerWritesOptions = Pick<NodeParts, "buffer" | "store"> & {
   readonly repair: StoreRepair;
   readonly onDeadLettersRemoved?: (keys: readonly DeadLetterKey[]) => void;
   /** Records, copies or dead letters were added, or dead letters removed. */
