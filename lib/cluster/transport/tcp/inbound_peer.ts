@@ -10,38 +10,28 @@ import type { SendQueue } from "./send_queue.ts";
 
 type RunningRequest = { readonly controller: AbortController; readonly bytes: number };
 
+type InboundPeerOptions = {
+  readonly from: NodeId;
+  readonly connection: Connection;
+  readonly queue: SendQueue;
+  readonly handler: TransportHandler;
+  readonly context: PortContext;
+  readonly onEnded: () => void;
+};
+
 /** A connection opened by another member. Receives its messages and answers its requests. */
 export class InboundPeer implements ConnectionHandler {
-  readonly #from: NodeId;
-  readonly #connection: Connection;
-  readonly #queue: SendQueue;
-  readonly #handler: TransportHandler;
-  readonly #context: PortContext;
-  readonly #onEnded: () => void;
   readonly #running = new Map<number, RunningRequest>();
   readonly #assembler: BodyAssembler;
   #runningBytes = 0;
 
-  constructor(options: {
-    from: NodeId;
-    connection: Connection;
-    queue: SendQueue;
-    handler: TransportHandler;
-    context: PortContext;
-    onEnded: () => void;
-  }) {
-    this.#from = options.from;
-    this.#connection = options.connection;
-    this.#queue = options.queue;
-    this.#handler = options.handler;
-    this.#context = options.context;
-    this.#onEnded = options.onEnded;
+  constructor(private readonly options: InboundPeerOptions) {
     this.#assembler = new BodyAssembler(options.context.limits.requestBytes);
-    this.#connection.completeHandshake(this, this.#queue);
+    options.connection.completeHandshake(this, options.queue);
   }
 
   close(reason: "closed" | "removed" | "replaced"): void {
-    this.#connection.closeGracefully(reason);
+    this.options.connection.closeGracefully(reason);
   }
 
   onFrame(frame: Frame): void {
@@ -50,7 +40,7 @@ export class InboundPeer implements ConnectionHandler {
         return this.#receive(frame.message);
       case "request": {
         const request = this.#assembler.add(frame);
-        if (request === "oversized") return this.#connection.close("oversized");
+        if (request === "oversized") return this.options.connection.close("oversized");
         if (request !== undefined) this.#answer(frame.id, request);
         return;
       }
@@ -59,37 +49,37 @@ export class InboundPeer implements ConnectionHandler {
       case "ping":
         return;
       default:
-        return this.#connection.close("garbage", `unexpected ${frame.type} frame`);
+        return this.options.connection.close("garbage", `unexpected ${frame.type} frame`);
     }
   }
 
   onClosed(reason: CloseReason, detail?: string): void {
     for (const { controller } of this.#running.values()) controller.abort();
     this.#running.clear();
-    this.#queue.clear();
+    this.options.queue.clear();
     if (reason === "oversized" || reason === "checksum" || reason === "garbage") {
-      reportRejected(this.#context, reason, { node: this.#from, detail });
+      reportRejected(this.options.context, reason, { node: this.options.from, detail });
     }
-    this.#onEnded();
+    this.options.onEnded();
   }
 
   #receive(message: Message): void {
     try {
-      this.#handler.receive(this.#from, message);
+      this.options.handler.receive(this.options.from, message);
     } catch (error) {
-      this.#context.onFailure(error);
+      this.options.context.onFailure(error);
     }
   }
 
   #answer(id: number, request: Uint8Array): void {
-    const { pendingRequests, pendingRequestBytes } = this.#context.limits;
+    const { pendingRequests, pendingRequestBytes } = this.options.context.limits;
     if (this.#running.has(id)) {
-      return this.#connection.close("garbage", `duplicate request id ${id}`);
+      return this.options.connection.close("garbage", `duplicate request id ${id}`);
     }
     const isFull = this.#running.size >= pendingRequests ||
       this.#runningBytes + request.length > pendingRequestBytes;
     // Peers respect the same limits, so only a faulty one can get here.
-    if (isFull) return this.#connection.close("garbage", "request limit exceeded");
+    if (isFull) return this.options.connection.close("garbage", "request limit exceeded");
     const running: RunningRequest = { controller: new AbortController(), bytes: request.length };
     this.#running.set(id, running);
     this.#runningBytes += request.length;
@@ -101,35 +91,35 @@ export class InboundPeer implements ConnectionHandler {
 
   /** Turns synchronous errors of the handler into rejections. */
   async #callHandler(request: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    return await this.#handler.answer(this.#from, request, signal);
+    return await this.options.handler.answer(this.options.from, request, signal);
   }
 
   #finish(id: number, running: RunningRequest, outcome: Uint8Array | ConveyorError): void {
     // Cancelled, or the connection was closed.
     if (this.#running.get(id) !== running) return;
     this.#remove(id, running);
-    const { pendingRequests, pendingRequestBytes, requestBytes } = this.#context.limits;
+    const { pendingRequests, pendingRequestBytes, requestBytes } = this.options.context.limits;
     if (outcome instanceof ConveyorError) {
-      this.#queue.pushFailure({ type: "failure", id, error: outcome });
+      this.options.queue.pushFailure({ type: "failure", id, error: outcome });
     } else if (outcome.length > requestBytes) {
       const error = new ConveyorError(
         "resource_exhausted",
         `response is ${outcome.length} bytes; the limit is ${requestBytes}`,
       );
-      this.#queue.pushFailure({ type: "failure", id, error });
-    } else this.#queue.pushBody("answer", id, outcome);
-    const { bodyCount, bodyBytes } = this.#queue;
+      this.options.queue.pushFailure({ type: "failure", id, error });
+    } else this.options.queue.pushBody("answer", id, outcome);
+    const { bodyCount, bodyBytes } = this.options.queue;
     if (bodyCount > pendingRequests || bodyBytes > pendingRequestBytes) {
-      this.#connection.close("stalled");
-    } else this.#connection.flush();
+      this.options.connection.close("stalled");
+    } else this.options.connection.flush();
   }
 
   #toError(error: unknown): ConveyorError {
     if (error instanceof ConveyorError) return error;
-    this.#context.onFailure(error);
+    this.options.context.onFailure(error);
     return new ConveyorError(
       "internal",
-      `node ${this.#context.localNode.nodeId} failed to handle the request`,
+      `node ${this.options.context.localNode.nodeId} failed to handle the request`,
     );
   }
 
