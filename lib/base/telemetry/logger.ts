@@ -13,6 +13,9 @@ export interface Logger {
   enabled(level: LogLevel): boolean;
 }
 
+/** The part of a logger that consensus and transport use. */
+export type BasicLogger = Pick<Logger, "debug" | "info" | "warn">;
+
 const RANK: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3 };
 
 export type LoggerOptions = {

@@ -1,7 +1,7 @@
 /** telemetry: structured logs, one line per event in text or JSON, and OpenTelemetry traces. */
 export type { Env, LogEnv } from "./env.ts";
 export { LineBuffer } from "./line_buffer.ts";
-export { createLogger, type Logger, silentLogger } from "./logger.ts";
+export { type BasicLogger, createLogger, type Logger, silentLogger } from "./logger.ts";
 export { rateLimited } from "./rate_limited.ts";
 export type { Fields, LogFormat, LogLevel } from "./render.ts";
 export { openTracing, type Span, type Tracing } from "./span.ts";

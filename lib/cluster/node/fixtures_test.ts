@@ -1,7 +1,7 @@
 import { type ErrorCode, NODE_LIMITS, nodeId, type NodeLimits, type Term } from "../../base/mod.ts";
 import { ConveyorError } from "../../base/mod.ts";
 import type { RaftStatus } from "../raft/mod.ts";
-import type { NodeLogger } from "./logger.ts";
+import type { BasicLogger } from "../../base/telemetry/mod.ts";
 
 export { ALL_SERVICES, health, Replica, spec } from "../state/fixtures_test.ts";
 
@@ -27,7 +27,7 @@ export function following(leader: number | undefined, term: Term = 1): RaftStatu
 }
 
 /** Records log lines, except for debug messages. */
-export class RecordingLogger implements NodeLogger {
+export class RecordingLogger implements BasicLogger {
   readonly lines: string[] = [];
 
   debug(): void {}

@@ -1,10 +1,9 @@
 import type { FatalError, Millis, NodeLimits, Rng, Timing } from "../../base/mod.ts";
 import type { IdentityStore, LogStore, SnapshotStore } from "../storage/mod.ts";
-import type { Tracing } from "../../base/telemetry/mod.ts";
+import type { BasicLogger, Tracing } from "../../base/telemetry/mod.ts";
 import type { RaftPort } from "../transport/mod.ts";
 import type { ClusterBackup } from "./api.ts";
 import type { EffectProbe } from "./consensus/raft_driver.ts";
-import type { NodeLogger } from "./logger.ts";
 import type { RetentionSettings } from "./retention/retention_manager.ts";
 
 export type ClusterSettings = {
@@ -29,7 +28,7 @@ export type NodeOptions = Timing & {
   readonly backup?: ClusterBackup | undefined;
   readonly settings: ClusterSettings;
   readonly rng: Rng;
-  readonly logger: NodeLogger;
+  readonly logger: BasicLogger;
   /** The node has failed. The caller has to end the process. */
   readonly onFatal: (error: FatalError) => void;
   /** This node was removed from its cluster. The caller has to stop it. */

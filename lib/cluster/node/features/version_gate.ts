@@ -9,12 +9,12 @@ import {
 } from "../../../base/mod.ts";
 import { unlessAborted } from "../../../base/wait.ts";
 import { type ReplicatedState, WORKING_VERSION } from "../../state/mod.ts";
-import type { NodeLogger } from "../logger.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 export type VersionGateOptions = {
   readonly applier: { readonly state: Pick<ReplicatedState, "featureVersion"> };
   readonly timers: Timers;
-  readonly logger: Pick<NodeLogger, "warn">;
+  readonly logger: Pick<BasicLogger, "warn">;
   /** Resolves when the state is current. Fails without a leader. */
   readonly catchUp: (signal?: AbortSignal) => Promise<unknown>;
   /** Asks the other members, and returns those that support less than `WORKING_VERSION`. */

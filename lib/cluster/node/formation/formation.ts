@@ -11,8 +11,8 @@ import { encodeMembership, isAwaited, type Member, type Membership } from "../..
 import type { IdentityStore, LogStore, SnapshotStore } from "../../storage/mod.ts";
 import type { Introduction, RaftPort } from "../../transport/mod.ts";
 import type { ClusterBackup } from "../api.ts";
-import type { NodeLogger } from "../logger.ts";
 import { storeRestoredState } from "./restored_state.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 /** Time between two rounds of introductions. */
 const ROUND_MS: Millis = 300;
@@ -31,7 +31,7 @@ export type FormationOptions = {
   /** Raft addresses of the other members; empty for a single node. */
   readonly peers: readonly string[];
   readonly timers: Timers;
-  readonly logger: NodeLogger;
+  readonly logger: BasicLogger;
   readonly signal: AbortSignal;
   readonly onMissingPeers?: (report: string) => void;
 };

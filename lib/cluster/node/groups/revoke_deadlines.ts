@@ -3,7 +3,7 @@ import type { Command, TimedRevoke } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { ProposalResult } from "../consensus/proposal_queue.ts";
 import type { LeaseTime } from "../leases/lease_clock.ts";
-import type { NodeLogger } from "../logger.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 const CHECK_INTERVAL_MS: Millis = 250;
 const RETRY_MS: Millis = 1_000;
@@ -16,7 +16,7 @@ export type RevokeDeadlinesOptions = {
   readonly applier: Pick<Applier, "state">;
   readonly timers: Timers;
   readonly time: LeaseTime;
-  readonly logger: Pick<NodeLogger, "warn">;
+  readonly logger: Pick<BasicLogger, "warn">;
   readonly propose: (command: Command) => Promise<ProposalResult>;
 };
 

@@ -10,12 +10,12 @@ import {
   type ServiceHealth,
 } from "../../state/mod.ts";
 import type { Heartbeat, HeartbeatResult, Registration } from "../api.ts";
-import type { NodeLogger } from "../logger.ts";
 import type { LeaseStats } from "../stats.ts";
 import { DrainTable, type FinishedDrain } from "./drain_table.ts";
 import { LeaseClock, type LeaseClockOptions, type LeaseTime } from "./lease_clock.ts";
 import { type LeaseAction, LeaseTable } from "./lease_table.ts";
 import type { ManagerParts } from "../manager_parts.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 const CHECK_INTERVAL_MS: Millis = 250;
 /** Leases that a new leader grants in one event-loop turn. */
@@ -34,7 +34,7 @@ const COMMANDS = {
 } as const satisfies Record<Action["kind"], Command["type"]>;
 
 export type LeaseManagerOptions = LeaseClockOptions & ManagerParts & {
-  readonly logger: Pick<NodeLogger, "warn">;
+  readonly logger: Pick<BasicLogger, "warn">;
 };
 
 /**

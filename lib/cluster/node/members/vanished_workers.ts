@@ -6,12 +6,12 @@ import {
   WORKER_LIMITS,
 } from "../../../base/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
-import type { NodeLogger } from "../logger.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 export type VanishedWorkersOptions = {
   readonly applier: Pick<Applier, "state">;
   readonly timers: Timers;
-  readonly logger: NodeLogger;
+  readonly logger: BasicLogger;
   readonly ownerTimeoutMs: Millis;
   readonly isHealthy: (id: NodeId) => boolean;
   readonly remove: (id: NodeId) => Promise<unknown>;

@@ -1,12 +1,12 @@
 import { type Cancel, type Millis, RETENTION_LIMITS, type Timing } from "../../../base/mod.ts";
 import { type AgeState, findExpiredTokens, findIdleGroups } from "../../state/mod.ts";
-import type { NodeLogger } from "../logger.ts";
 import type { ManagerParts } from "../manager_parts.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 export type RetentionSettings = Pick<AgeState, "groupOffsetsMs" | "expiredTokensMs">;
 
 export type RetentionManagerOptions = ManagerParts & Timing & {
-  readonly logger: NodeLogger;
+  readonly logger: BasicLogger;
   /** Undefined for a node that removes nothing. */
   readonly settings: RetentionSettings | undefined;
 };

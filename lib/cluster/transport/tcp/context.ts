@@ -2,8 +2,9 @@ import type { Cancel, NodeId, Rng, Timers, Timing, TransportLimits } from "../..
 import type { LocalNode } from "../admission.ts";
 import type { Refusal } from "../frames/frame.ts";
 import type { FrameCodec } from "../frames/frame_codec.ts";
-import type { TransportLog, TransportMetrics } from "./observer.ts";
+import type { TransportMetrics } from "./observer.ts";
 import type { Socket, Sockets } from "./sockets.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 /** Dependencies shared by all connections of a port. */
 export type PortContext = Timing & {
@@ -12,7 +13,7 @@ export type PortContext = Timing & {
   readonly sockets: Sockets;
   readonly rng: Rng;
   readonly limits: TransportLimits;
-  readonly log: TransportLog;
+  readonly log: BasicLogger;
   readonly metrics: TransportMetrics;
   /** Member `by` refused a connection from this node. */
   readonly onRefused: (by: NodeId, refusal: Refusal) => void;

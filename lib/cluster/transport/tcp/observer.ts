@@ -1,6 +1,7 @@
 import type { NodeId } from "../../../base/mod.ts";
 import type { RefusalReason } from "../frames/frame.ts";
 import type { CloseReason } from "./connection.ts";
+import type { BasicLogger, Fields } from "../../../base/telemetry/mod.ts";
 
 /** Why an incoming connection was closed or refused. */
 export type RejectReason =
@@ -9,15 +10,6 @@ export type RejectReason =
     CloseReason,
     "ended" | "silent" | "crowded" | "oversized" | "checksum" | "garbage"
   >;
-
-type LogFields = Readonly<Record<string, string | number | boolean | undefined>>;
-
-/** Clients can trigger any number of log messages, so the implementation must limit the rate. */
-export interface TransportLog {
-  debug(message: string, fields?: LogFields): void;
-  info(message: string, fields?: LogFields): void;
-  warn(message: string, fields?: LogFields): void;
-}
 
 /** Metric callbacks. They must not throw. */
 export interface TransportMetrics {
@@ -33,9 +25,9 @@ export interface TransportMetrics {
 
 /** Counts and logs a refused connection. */
 export function reportRejected(
-  { log, metrics }: { readonly log: TransportLog; readonly metrics: TransportMetrics },
+  { log, metrics }: { readonly log: BasicLogger; readonly metrics: TransportMetrics },
   reason: RejectReason,
-  fields: LogFields,
+  fields: Fields,
 ): void {
   metrics.onRejected?.(reason);
   const message = `connection refused: ${reason}`;

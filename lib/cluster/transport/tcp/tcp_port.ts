@@ -12,7 +12,7 @@ import type { Cluster } from "../admission.ts";
 import type { Refusal } from "../frames/frame.ts";
 import { loadFrameCodec } from "../frames/frame_codec.ts";
 import { answerIntroduction, type IntroductionHandler } from "../introduction.ts";
-import type { TransportLog, TransportMetrics } from "./observer.ts";
+import type { TransportMetrics } from "./observer.ts";
 import type { ClusterTransport, Introduction, RaftPort, TransportHandler } from "../transport.ts";
 import { type PortContext, SocketTracker } from "./context.ts";
 import { PendingHandshakes } from "./handshakes.ts";
@@ -25,6 +25,7 @@ import {
   type Sockets,
 } from "./sockets.ts";
 import { TcpTransport } from "./tcp_transport.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 export type RaftPortOptions = Timing & {
   /** `host:port` to listen on; port 0 selects a free port. */
@@ -36,7 +37,8 @@ export type RaftPortOptions = Timing & {
   /** For the jitter of the reconnect backoff. */
   readonly rng: Rng;
   /** Must limit the rate of repeated messages, because any client can trigger them. */
-  readonly log: TransportLog;
+  /** Clients can trigger any number of log messages, so the logger must limit the rate. */
+  readonly log: BasicLogger;
   readonly metrics?: TransportMetrics;
   /** Member `by` refused a connection from this node. Called for every attempt. */
   readonly onRefused?: (by: NodeId, refusal: Refusal) => void;
