@@ -5,7 +5,6 @@ import {
   type Admission,
   ADMIT_ALL,
   type Cancel,
-  type Clock,
   ConveyorError,
   GRPC_LIMITS,
   type Millis,
@@ -15,7 +14,7 @@ import {
 import type { PushRouter } from "../../engine/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { BackupFiles } from "../../cluster/storage/mod.ts";
-import { type Logger, rateLimited, type Tracing } from "../../base/telemetry/mod.ts";
+import { type LogEnv, rateLimited, type Tracing } from "../../base/telemetry/mod.ts";
 import type { GrpcAccess } from "./access/grpc_access.ts";
 import type { OffsetChanges } from "./checkpoints/checkpoint_service.ts";
 import type { DeadRecordAccess } from "./records/dead_records.ts";
@@ -58,7 +57,7 @@ export type GrpcSettings = {
   readonly sidecarHeartbeatIntervalMs?: Millis;
 };
 
-export type GrpcServerOptions = {
+export type GrpcServerOptions = LogEnv & {
   /** `host:port`; port 0 selects a free one. */
   readonly listenAddr: string;
   readonly portShare?: PortShare;
@@ -69,9 +68,6 @@ export type GrpcServerOptions = {
   readonly version: string;
   readonly plane: ControlPlane;
   readonly intake: PushRouter;
-  readonly logger: Logger;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly observer?: CallObserver;
   /** For grpc.health.v1. Without it, the cluster always has a leader. */
   readonly hasLeader?: () => boolean;
@@ -148,15 +144,8 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const streams = new OpenStreams();
   const calls = new LocalCalls(server);
   const health = registerServices(server, calls, streams, context, {
-    version: options.version,
-    intake: options.intake,
+    ...options,
     metrics: options.metrics ?? (() => Promise.resolve(new Map())),
-    deadRecords: options.deadRecords,
-    search: options.search,
-    history: options.history,
-    taps: options.taps,
-    access,
-    backups: options.backups,
     offsets: options.offsets ?? changesOf(options.plane),
     removeNode: options.removeNode ?? removerOf(options.plane),
     maxMessageSize: settings.maxMessageSize,
@@ -214,7 +203,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
 }
 
 function handlerContext(options: GrpcServerOptions): HandlerContext {
-  const { plane, clock, timers, settings, tracing } = options;
+  const { plane, clock, settings } = options;
   const { observer = {}, progress = NO_PROGRESS } = options;
   const logger = rateLimited(options.logger, { clock, intervalMs: ERROR_LOG_INTERVAL_MS });
   const admission = new AdmissionControl(
@@ -225,18 +214,16 @@ function handlerContext(options: GrpcServerOptions): HandlerContext {
   const audit = options.access?.audit;
   const unreadEvents = new UnreadLimit(settings.maxUnreadBytes ?? GRPC_LIMITS.unreadBytes);
   const unreadResponses = new UnreadLimit(GRPC_LIMITS.unreadResponseBytes);
-  const node = { plane, clock, timers, logger, observer, progress, tracing };
-  const { cleanUpSource, mirrors } = options;
   return {
-    ...node,
-    problems: options.problems,
+    ...options,
+    logger,
+    observer,
+    progress,
     admission,
     guard,
     audit,
     unreadEvents,
     unreadResponses,
-    cleanUpSource,
-    mirrors,
   };
 }
 

@@ -1,10 +1,9 @@
 import {
-  type Clock,
   ConveyorError,
   type Millis,
   type NodeId,
   type Revision,
-  type Timers,
+  type Timing,
   WAIT_LIMITS,
 } from "../../base/mod.ts";
 import { waitFor } from "../../base/wait.ts";
@@ -18,7 +17,6 @@ import {
   type SaveCheckpoint,
 } from "../state/mod.ts";
 import type { Identity } from "../storage/mod.ts";
-import type { Tracing } from "../../base/telemetry/mod.ts";
 import type { Transport } from "../transport/mod.ts";
 import type {
   AssignmentListener,
@@ -45,9 +43,7 @@ import type {
 import { CheckpointUploader } from "./checkpoints/checkpoint_uploader.ts";
 import { clusterStatus } from "./cluster_status.ts";
 import type { Applier } from "./consensus/applier.ts";
-import type { Leadership } from "./consensus/leadership.ts";
 import type { PeerHealth } from "./consensus/peer_health.ts";
-import type { ProposalQueue } from "./consensus/proposal_queue.ts";
 import type { ReadBarrier } from "./consensus/read_barrier.ts";
 import type { VersionGate } from "./features/version_gate.ts";
 import * as messages from "./forwarding/messages.ts";
@@ -60,11 +56,7 @@ import {
   encodeForwarded,
   type ForwardedRequest,
 } from "./forwarding/request_codec.ts";
-import { RequestHandler } from "./forwarding/request_handler.ts";
-import type { LeaseManager } from "./leases/lease_manager.ts";
-import type { MemberManager } from "./members/member_manager.ts";
-import type { SidecarManager } from "./leases/sidecar_manager.ts";
-import type { OwnerActivity } from "./ownership/owner_activity.ts";
+import { RequestHandler, type RequestHandlerOptions } from "./forwarding/request_handler.ts";
 import { MeasuredConfirmation } from "./ownership/owner_confirmation.ts";
 import type { OwnershipHub } from "./ownership/ownership_hub.ts";
 import { traceProposal } from "./tracing.ts";
@@ -72,55 +64,41 @@ import type { Watches } from "./watches/watches.ts";
 
 const NO_MEMBERS: readonly Member[] = [];
 
-export type ControlPlaneOptions = {
+export type ControlPlaneOptions = Omit<RequestHandlerOptions, "status"> & Timing & {
   readonly core: RaftCore;
   readonly identity: Identity;
   readonly applier: Applier;
-  readonly leadership: Leadership;
   readonly transport: Pick<Transport, "request">;
-  readonly proposals: ProposalQueue;
   readonly readBarrier: ReadBarrier;
-  readonly gate: VersionGate;
   readonly watches: Watches;
-  readonly leases: LeaseManager;
-  readonly sidecars: SidecarManager;
-  readonly owners: OwnerActivity;
-  readonly memberManager: MemberManager;
   readonly ownershipWatches: OwnershipHub;
   readonly stateListeners: Set<() => void>;
   readonly ownerTimeoutMs: Millis;
   readonly peerHealth: PeerHealth;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** Estimated memory size of the replicated state. */
   readonly stateBytes: () => number;
   readonly maxStateBytes: number;
   /** Maximum size of a log entry. */
   readonly entryBytes: number;
-  readonly tracing: Tracing | undefined;
   /** See `CheckpointUploader`. */
   readonly uploadIdPrefix: string;
 };
 
 /** The control plane of a cluster member. Executes each call here or on the leader. */
 export class NodeControlPlane implements ControlPlane {
-  readonly #options: ControlPlaneOptions;
   readonly #leaderClient: LeaderClient;
   readonly #leader: LeaderExecutor;
   readonly #handler: RequestHandler;
   readonly #uploader: CheckpointUploader;
   #isClosed = false;
 
-  constructor(options: ControlPlaneOptions) {
-    this.#options = options;
+  constructor(private readonly options: ControlPlaneOptions) {
     const { identity, leadership, transport, clock, timers, entryBytes } = options;
     this.#leaderClient = new LeaderClient(transport, leadership, timers);
     this.#leader = new LeaderExecutor({
+      ...options,
       nodeId: identity.nodeId,
-      leadership,
       client: this.#leaderClient,
-      clock,
-      timers,
       checkOpen: () => this.#checkOpen(),
     });
     this.#handler = new RequestHandler({
@@ -149,19 +127,19 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   get localState(): ReplicatedState {
-    return this.#options.applier.state;
+    return this.options.applier.state;
   }
 
   get versionGate(): VersionGate {
-    return this.#options.gate;
+    return this.options.gate;
   }
 
   get leadership(): ControlPlane["leadership"] {
-    return this.#options.leadership.status;
+    return this.options.leadership.status;
   }
 
   get localMembers(): readonly Member[] {
-    return this.#options.core.membership?.members ?? NO_MEMBERS;
+    return this.options.core.membership?.members ?? NO_MEMBERS;
   }
 
   async propose<C extends Command>(
@@ -181,7 +159,7 @@ export class NodeControlPlane implements ControlPlane {
             this.#handler.propose(
               command,
               encoded,
-              this.#options.identity.nodeId,
+              this.options.identity.nodeId,
               span,
               siblingIds,
             ),
@@ -207,7 +185,7 @@ export class NodeControlPlane implements ControlPlane {
    * limits, but their states must be equal. Concurrent writes can exceed the limit slightly.
    */
   #checkSize(command: Command, bytes: number): void {
-    const { entryBytes } = this.#options;
+    const { entryBytes } = this.options;
     if (bytes > entryBytes) {
       const message = `command is ${bytes} bytes; the limit is ${entryBytes}`;
       throw new ConveyorError("resource_exhausted", message);
@@ -216,7 +194,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   checkRoom(bytes: number): void {
-    const { stateBytes, maxStateBytes } = this.#options;
+    const { stateBytes, maxStateBytes } = this.options;
     if (stateBytes() + bytes <= maxStateBytes) return;
     const message = `replicated state is about ${stateBytes()} bytes and would grow by ${bytes}; ` +
       `the limit is ${maxStateBytes} (limits.max_state_bytes); delete what is unused, or raise it`;
@@ -238,7 +216,7 @@ export class NodeControlPlane implements ControlPlane {
     query: (state: ReplicatedState, revision: Revision) => T,
     options: ReadOptions,
   ): Promise<T> {
-    const { readBarrier, applier } = this.#options;
+    const { readBarrier, applier } = this.options;
     if (options.consistency === "linearizable") {
       this.#checkOpen();
       await readBarrier.wait(options.signal);
@@ -249,7 +227,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   #whenApplied(revision: Revision, signal: AbortSignal | undefined): Promise<void> {
-    const { applier, timers } = this.#options;
+    const { applier, timers } = this.options;
     const options = { timers, timeoutMs: WAIT_LIMITS.requestMs, onTimeout: isBehind, signal };
     return waitFor<void>(options, ({ resolve }) => applier.whenApplied(revision, resolve));
   }
@@ -277,7 +255,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   watchServices(request: WatchRequest, listener: WatchListener): () => void {
-    return this.#options.watches.ofServices(request, listener);
+    return this.options.watches.ofServices(request, listener);
   }
 
   watchAssignments(
@@ -285,15 +263,15 @@ export class NodeControlPlane implements ControlPlane {
     options: ReadOptions,
     listener: AssignmentListener,
   ): () => void {
-    return this.#options.watches.ofAssignments(sidecarId, options, listener);
+    return this.options.watches.ofAssignments(sidecarId, options, listener);
   }
 
   watchSidecars(options: ReadOptions, listener: SidecarListener): () => void {
-    return this.#options.watches.ofSidecars(options, listener);
+    return this.options.watches.ofSidecars(options, listener);
   }
 
   async confirmOwner({ signal }: CallOptions = {}): Promise<OwnerConfirmation> {
-    const { identity: { nodeId }, clock, ownerTimeoutMs } = this.#options;
+    const { identity: { nodeId }, clock, ownerTimeoutMs } = this.options;
     const confirmation = new MeasuredConfirmation(clock, ownerTimeoutMs);
     const revision = await this.#leader.execute({
       executeLocally: () => this.#handler.confirmOwner(nodeId),
@@ -305,24 +283,24 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   watchOwnership(listener: OwnershipListener): () => void {
-    return this.#options.ownershipWatches.watch(listener);
+    return this.options.ownershipWatches.watch(listener);
   }
 
   watchState(listener: () => void): () => void {
-    const { stateListeners } = this.#options;
+    const { stateListeners } = this.options;
     stateListeners.add(listener);
     return () => void stateListeners.delete(listener);
   }
 
   lastHeartbeat(registration: Registration): Millis | undefined {
-    return this.#options.leases.lastHeartbeat(registration);
+    return this.options.leases.lastHeartbeat(registration);
   }
 
   async lastHeartbeats(
     registrations: readonly Registration[],
     { consistency, signal }: ReadOptions,
   ): Promise<readonly (Millis | undefined)[]> {
-    const { leadership, identity } = this.#options;
+    const { leadership, identity } = this.options;
     const { leader } = leadership.status;
     if (consistency === "stale" || leader === undefined || leader === identity.nodeId) {
       return this.#handler.lastHeartbeats(registrations);
@@ -346,7 +324,7 @@ export class NodeControlPlane implements ControlPlane {
     target: NodeId | undefined,
     { signal }: CallOptions = {},
   ): Promise<NodeId> {
-    const { leadership } = this.#options;
+    const { leadership } = this.options;
     const from = await leadership.waitForLeader(WAIT_LIMITS.leaderMs, signal);
     await this.#leader.execute({
       executeLocally: () => this.#handler.transferLeadership(from, target),
@@ -359,7 +337,7 @@ export class NodeControlPlane implements ControlPlane {
   /** The members' status is the leader's view, or this node's own if the leader does not respond. */
   async status(): Promise<ClusterStatus> {
     const own = this.#ownStatus();
-    const { leader } = this.#options.leadership.status;
+    const { leader } = this.options.leadership.status;
     if (leader === undefined || leader === own.nodeId) return own;
     try {
       const request = encodeForwarded({ type: "status" });
@@ -372,7 +350,7 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   #ownStatus(): ClusterStatus {
-    const { core, identity, applier, clock, peerHealth } = this.#options;
+    const { core, identity, applier, clock, peerHealth } = this.options;
     return clusterStatus(core, identity, applier.index, clock, peerHealth);
   }
 
@@ -404,7 +382,7 @@ export class NodeControlPlane implements ControlPlane {
     signal?: AbortSignal,
     timeoutMs: Millis = WAIT_LIMITS.requestMs,
   ): Promise<Uint8Array> {
-    const { timers, transport } = this.#options;
+    const { timers, transport } = this.options;
     const controller = new AbortController();
     const onTimeout = () => noResponse(member);
     const options = { timers, timeoutMs, onTimeout, signal };

@@ -55,7 +55,6 @@ const OWNER_TIMEOUT_MS: Millis = 10_000;
 /** A member of the cluster. Creates and connects the components of this folder. */
 export class Node {
   readonly controlPlane: NodeControlPlane;
-  readonly #options: NodeOptions;
   readonly #driver: RaftDriver;
   readonly #applier: Applier;
   readonly #leadership: Leadership;
@@ -87,9 +86,8 @@ export class Node {
   #isStopping = false;
   #isRemoved = false;
 
-  constructor(options: NodeOptions, recovered: RecoveredNode) {
-    const { stores, settings, clock, timers, rng } = options;
-    this.#options = options;
+  constructor(private readonly options: NodeOptions, recovered: RecoveredNode) {
+    const { stores, settings, clock, timers, rng, logger } = options;
     const identity = stores.identity.get();
     const limits = options.limits ?? NODE_LIMITS;
     const core = new RaftCore(
@@ -159,14 +157,27 @@ export class Node {
     const gate = this.#gate = new VersionGate({
       applier: this.#applier,
       timers,
-      logger: options.logger,
+      logger,
       catchUp: (signal) => this.#readBarrier.wait(signal),
       findOldMembers: () => this.#findOldMembers(),
     });
-    const managerOptions = {
-      applier: this.#applier,
+    const parts = {
+      core,
       clock,
       timers,
+      logger,
+      peerHealth,
+      driver: this.#driver,
+      applier: this.#applier,
+      leadership: this.#leadership,
+      transport: this.#transport,
+      proposals: this.#proposals,
+      readBarrier: this.#readBarrier,
+      serviceWatches: this.#serviceWatches,
+      assignmentWatches: this.#assignmentWatches,
+    };
+    const managerOptions = {
+      ...parts,
       propose: async (command: Command) => {
         if (!gate.isOpen && command.type !== "raise_feature_version") throw gate.createRefusal();
         return await this.#proposals.submit(encodeCommand({ at: 0, command }));
@@ -181,58 +192,40 @@ export class Node {
       voters: () => this.members().filter(({ voter }) => voter).map(({ id }) => id),
       askVersion: (peer) => this.controlPlane.askFeatureVersion(peer),
     });
-    this.#retention = new RetentionManager({
-      ...managerOptions,
-      logger: options.logger,
-      settings: options.retention,
-    });
-    this.#leases = new LeaseManager({ ...managerOptions, logger: options.logger });
-    this.#revokes = new RevokeDeadlines({
-      ...managerOptions,
-      time: this.#leases.time,
-      logger: options.logger,
-    });
+    this.#retention = new RetentionManager({ ...managerOptions, settings: options.retention });
+    this.#leases = new LeaseManager(managerOptions);
+    this.#revokes = new RevokeDeadlines({ ...managerOptions, time: this.#leases.time });
     this.#sidecars = new SidecarManager({ ...managerOptions, time: this.#leases.time });
     const { ownerTimeoutMs = OWNER_TIMEOUT_MS } = options;
     this.#owners = new OwnerActivity({
+      ...managerOptions,
+      ownerTimeoutMs,
       voters: () => core.membership?.members.filter((it) => it.voter).map((it) => it.id) ?? [],
-      ...{ ...managerOptions, ownerTimeoutMs },
       members: () => startedMembers(core.membership),
     });
     this.#memberManager = new MemberManager({
       ...managerOptions,
       nodeId: identity.nodeId,
       address: options.port.address,
-      driver: this.#driver,
       electionTimeout: settings.electionTimeout,
       isHealthy: (id) => peerHealth.isHealthy(id),
       isActiveOwner: (id) => this.#owners.isActive(id),
     });
     this.#vanishedWorkers = new VanishedWorkers({
       ...managerOptions,
-      logger: options.logger,
       ownerTimeoutMs,
       isHealthy: (id) => peerHealth.isHealthy(id),
       remove: (id) => this.#memberManager.change({ type: "remove", id, keepsRecords: true }),
     });
     const { maxStateBytes = Infinity } = options;
     this.#stats = new StatsCollector({
+      ...parts,
       maxStateBytes,
-      core,
-      clock,
-      peerHealth,
-      applier: this.#applier,
-      leadership: this.#leadership,
-      proposals: this.#proposals,
       leases: this.#leases,
-      serviceWatches: this.#serviceWatches,
-      assignmentWatches: this.#assignmentWatches,
       snapshot: recovered.snapshot,
     });
     this.#snapshots = createSnapshots(options, {
-      driver: this.#driver,
-      applier: this.#applier,
-      transport: this.#transport,
+      ...parts,
       stats: this.#stats,
       limits,
       lastIndex: recovered.snapshot?.position.index ?? 0,
@@ -243,21 +236,13 @@ export class Node {
       fail: (problem, error) => this.#fail(problem, error),
     });
     this.controlPlane = new NodeControlPlane({
-      core,
+      ...parts,
       identity,
-      applier: this.#applier,
-      leadership: this.#leadership,
-      transport: this.#transport,
-      proposals: this.#proposals,
-      readBarrier: this.#readBarrier,
       gate,
       watches: new Watches({
-        applier: this.#applier,
-        readBarrier: this.#readBarrier,
+        ...parts,
         quorum: this.#quorum,
         sidecarWatches: this.#sidecarWatches,
-        serviceWatches: this.#serviceWatches,
-        assignmentWatches: this.#assignmentWatches,
       }),
       leases: this.#leases,
       sidecars: this.#sidecars,
@@ -266,9 +251,6 @@ export class Node {
       ownershipWatches: this.#ownershipWatches,
       stateListeners: this.#stateListeners,
       ownerTimeoutMs,
-      peerHealth,
-      clock,
-      timers,
       stateBytes: () => getStateBytes(this.#applier.state),
       maxStateBytes,
       tracing: options.tracing,
@@ -314,7 +296,7 @@ export class Node {
         this.#snapshots.sender.stop();
         this.#stats.roundTrips.clear();
       }
-      logStatus(this.#options.logger, status, previous);
+      logStatus(this.options.logger, status, previous);
     });
   }
 
@@ -329,7 +311,7 @@ export class Node {
 
   /** Ends the watches of services, and grants full leases. */
   #onBackupRestored(revision: Revision): void {
-    this.#options.logger.warn("replaced the state with a backup", { revision });
+    this.options.logger.warn("replaced the state with a backup", { revision });
     this.#onStateReplaced({ afterRevision: revision, events: [] });
     if (!this.#leadership.status.ready || this.#isStopping) return;
     for (const manager of [this.#leases, this.#revokes, this.#sidecars]) {
@@ -339,7 +321,7 @@ export class Node {
   }
 
   async #findOldMembers(): Promise<NodeId[]> {
-    const { nodeId } = this.#options.stores.identity.get();
+    const { nodeId } = this.options.stores.identity.get();
     const others = this.members().map(({ id }) => id).filter((id) => id !== nodeId);
     const versions = await Promise.all(
       others.map((id) => this.controlPlane.askFeatureVersion(id).catch(() => WORKING_VERSION)),
@@ -373,7 +355,7 @@ export class Node {
 
   #updateTransport(): void {
     const isVoter = this.#isVoter();
-    if (isVoter && !this.#wasVoter) this.#options.logger.info("caught up; this node votes now");
+    if (isVoter && !this.#wasVoter) this.options.logger.info("caught up; this node votes now");
     this.#wasVoter = isVoter;
     const { state, index } = this.#applier;
     const { members, removed } = admittedNodes(this.#driver.core, state, index);
@@ -383,14 +365,14 @@ export class Node {
   }
 
   #isVoter(): boolean {
-    const { nodeId } = this.#options.stores.identity.get();
+    const { nodeId } = this.options.stores.identity.get();
     return this.members().some(({ id, voter }) => id === nodeId && voter);
   }
 
   #onRemoved(message: string): void {
     if (this.#isStopping || this.#isRemoved) return;
     this.#isRemoved = true;
-    this.#options.onRemoved?.(message);
+    this.options.onRemoved?.(message);
   }
 
   #driverHandlers(): DriverHandlers {
@@ -407,14 +389,14 @@ export class Node {
       snapshotAcked: (from, { position, next }) =>
         this.#snapshots.sender.onAck(from, position, next),
       dataLost: (acknowledged) => {
-        const { nodeId } = this.#options.stores.identity.get();
+        const { nodeId } = this.options.stores.identity.get();
         const lost = `node ${nodeId} has acknowledged log entries up to ${acknowledged}, but its ` +
           `log ends at ${this.#driver.core.lastPosition.index}`;
         this.#fail("data is lost", new FatalError(`${lost}: ${dataLossAdvice(nodeId)}`));
       },
       receiveSnapshot: (from, chunk) => this.#snapshots.receiver.receive(from, chunk),
       termPersisted: (term) => {
-        this.#termSaved = this.#options.stores.identity.saveTerm(term)
+        this.#termSaved = this.options.stores.identity.saveTerm(term)
           .catch((error) => this.#fail("the identity file cannot be written", error));
       },
       writeFinished: () => this.#proposals.flush(),
@@ -435,7 +417,7 @@ export class Node {
     this.#isStopping = true;
     this.controlPlane.close();
     this.#driver.halt();
-    this.#options.onFatal(toFatalError(problem, error));
+    this.options.onFatal(toFatalError(problem, error));
   }
 
   members(): readonly Member[] {
@@ -495,7 +477,7 @@ export class Node {
 
   /** Resolves after some election timeouts at the latest, as the core gives up. */
   #leadershipTransferred(): Promise<void> {
-    const { timers, settings } = this.#options;
+    const { timers, settings } = this.options;
     return new Promise((resolve) => {
       const cancelTimer = timers.after(4 * settings.electionTimeout, () => resolve());
       this.#leadership.onChange((status) => {

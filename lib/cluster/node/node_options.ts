@@ -1,10 +1,9 @@
-import type { Clock, FatalError, Millis, NodeLimits, Rng, Timers } from "../../base/mod.ts";
+import type { FatalError, Millis, NodeLimits, Rng, Timing } from "../../base/mod.ts";
 import type { IdentityStore, LogStore, SnapshotStore } from "../storage/mod.ts";
-import type { Tracing } from "../../base/telemetry/mod.ts";
+import type { BasicLogger, Tracing } from "../../base/telemetry/mod.ts";
 import type { RaftPort } from "../transport/mod.ts";
 import type { ClusterBackup } from "./api.ts";
 import type { EffectProbe } from "./consensus/raft_driver.ts";
-import type { NodeLogger } from "./logger.ts";
 import type { RetentionSettings } from "./retention/retention_manager.ts";
 
 export type ClusterSettings = {
@@ -14,7 +13,7 @@ export type ClusterSettings = {
   readonly snapshotInterval: number;
 };
 
-export type NodeOptions = {
+export type NodeOptions = Timing & {
   readonly stores: {
     readonly identity: IdentityStore;
     readonly log: LogStore;
@@ -28,10 +27,8 @@ export type NodeOptions = {
   /** For a data directory that was restored from a backup. */
   readonly backup?: ClusterBackup | undefined;
   readonly settings: ClusterSettings;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly rng: Rng;
-  readonly logger: NodeLogger;
+  readonly logger: BasicLogger;
   /** The node has failed. The caller has to end the process. */
   readonly onFatal: (error: FatalError) => void;
   /** This node was removed from its cluster. The caller has to stop it. */

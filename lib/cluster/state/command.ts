@@ -58,69 +58,73 @@ type ResultsByField = {
   readonly sidecarRegistrationId: SidecarRegistration;
 };
 
-/** The kind of result of each command type. */
-const RESULT_FIELDS = {
-  register: "registrationId",
-  deregister: "changed",
-  drain_service: "changed",
-  end_drain: "changed",
-  report_health: "changed",
-  expire_lease: "changed",
-  renew_lease: "changed",
-  remove_expired_service: "changed",
-  join_group: "partitions",
-  leave_group: "changed",
-  acknowledge_revokes: "changed",
-  evict_member: "changed",
-  rebalance_group: "changed",
-  commit_offset: "changed",
-  commit_group_offset: "changed",
-  report_watermark: "accepted",
-  stage_checkpoint: "changed",
-  save_checkpoint: "checkpointId",
-  drop_upload: "changed",
-  create_pipeline: "pipelineVersion",
-  update_pipeline: "pipelineVersion",
-  delete_pipeline: "changed",
-  set_pipeline_enabled: "pipelineVersion",
-  register_sidecar: "sidecarRegistrationId",
-  deregister_sidecar: "changed",
-  report_sidecar: "changed",
-  expire_sidecar_lease: "changed",
-  renew_sidecar_lease: "changed",
-  remove_sidecar: "changed",
-  claim_partitions: "applied",
-  commit_partition_offsets: "applied",
-  settle_partitions: "applied",
-  release_partitions: "applied",
-  reset_partition_offset: "changed",
-  forget_node: "changed",
-  clear_lost: "applied",
-  set_copies: "applied",
-  report_presence: "changed",
-  stamp_disk: "changed",
-  enroll_worker: "changed",
-  confirm_worker: "changed",
-  delete_offsets: "deletedPartitions",
-  delete_checkpoint: "changed",
-  pause_pipeline: "changed",
-  resume_pipeline: "changed",
-  add_notice: "changed",
-  count_repeats: "changed",
-  dismiss_notices: "changed",
-  keep_losses: "changed",
-  dismiss_losses: "changed",
-  update_alerts: "changed",
-  restore_state: "changed",
-  create_token: "changed",
-  revoke_token: "changed",
-  raise_feature_version: "changed",
-  age_state: "changed",
-  delete_group_offsets: "deletedPartitions",
-  retire_partitions: "applied",
-} as const satisfies Record<CommandType, keyof ResultsByField>;
+/**
+ * The number and the kind of result of each command type. Logs store the numbers: never change one. A new
+ * type gets the next one.
+ */
+export const COMMAND_TYPES = {
+  register: { number: 0, result: "registrationId" },
+  deregister: { number: 1, result: "changed" },
+  report_health: { number: 2, result: "changed" },
+  expire_lease: { number: 3, result: "changed" },
+  renew_lease: { number: 4, result: "changed" },
+  remove_expired_service: { number: 5, result: "changed" },
+  commit_offset: { number: 6, result: "changed" },
+  commit_group_offset: { number: 7, result: "changed" },
+  report_watermark: { number: 8, result: "accepted" },
+  stage_checkpoint: { number: 9, result: "changed" },
+  save_checkpoint: { number: 10, result: "checkpointId" },
+  drop_upload: { number: 11, result: "changed" },
+  drain_service: { number: 12, result: "changed" },
+  end_drain: { number: 13, result: "changed" },
+  join_group: { number: 14, result: "partitions" },
+  leave_group: { number: 15, result: "changed" },
+  acknowledge_revokes: { number: 16, result: "changed" },
+  rebalance_group: { number: 17, result: "changed" },
+  create_pipeline: { number: 18, result: "pipelineVersion" },
+  update_pipeline: { number: 19, result: "pipelineVersion" },
+  delete_pipeline: { number: 20, result: "changed" },
+  set_pipeline_enabled: { number: 21, result: "pipelineVersion" },
+  register_sidecar: { number: 22, result: "sidecarRegistrationId" },
+  deregister_sidecar: { number: 23, result: "changed" },
+  report_sidecar: { number: 24, result: "changed" },
+  expire_sidecar_lease: { number: 25, result: "changed" },
+  renew_sidecar_lease: { number: 26, result: "changed" },
+  remove_sidecar: { number: 27, result: "changed" },
+  claim_partitions: { number: 28, result: "applied" },
+  commit_partition_offsets: { number: 29, result: "applied" },
+  settle_partitions: { number: 30, result: "applied" },
+  release_partitions: { number: 31, result: "applied" },
+  reset_partition_offset: { number: 32, result: "changed" },
+  forget_node: { number: 33, result: "changed" },
+  clear_lost: { number: 34, result: "applied" },
+  delete_offsets: { number: 35, result: "deletedPartitions" },
+  delete_checkpoint: { number: 36, result: "changed" },
+  pause_pipeline: { number: 37, result: "changed" },
+  resume_pipeline: { number: 38, result: "changed" },
+  restore_state: { number: 39, result: "changed" },
+  set_copies: { number: 40, result: "applied" },
+  report_presence: { number: 41, result: "changed" },
+  add_notice: { number: 42, result: "changed" },
+  dismiss_notices: { number: 43, result: "changed" },
+  stamp_disk: { number: 44, result: "changed" },
+  enroll_worker: { number: 45, result: "changed" },
+  confirm_worker: { number: 46, result: "changed" },
+  count_repeats: { number: 50, result: "changed" },
+  create_token: { number: 60, result: "changed" },
+  revoke_token: { number: 61, result: "changed" },
+  raise_feature_version: { number: 70, result: "changed" },
+  age_state: { number: 80, result: "changed" },
+  delete_group_offsets: { number: 81, result: "deletedPartitions" },
+  retire_partitions: { number: 82, result: "applied" },
+  evict_member: { number: 83, result: "changed" },
+  keep_losses: { number: 90, result: "changed" },
+  dismiss_losses: { number: 91, result: "changed" },
+  update_alerts: { number: 92, result: "changed" },
+} as const satisfies Record<CommandType, { number: number; result: keyof ResultsByField }>;
 
-export type ResultOf<C extends Command> = ResultsByField[(typeof RESULT_FIELDS)[C["type"]]];
+export type ResultOf<C extends Command> =
+  ResultsByField[(typeof COMMAND_TYPES)[C["type"]]["result"]];
 
 /** A command that the rules did not allow: it changed nothing. `message` is for the client. */
 export type CommandRefusal = {
@@ -138,9 +142,14 @@ export function isOutcomeOf<C extends Command>(
   type: C["type"],
   outcome: Outcome,
 ): outcome is Outcome<C> {
-  return !outcome.ok || RESULT_FIELDS[type] in outcome.result;
+  return !outcome.ok || COMMAND_TYPES[type].result in outcome.result;
 }
 
 export function refuse(code: ErrorCode, message: string): CommandRefusal {
   return { ok: false, code, message };
+}
+
+/** Quotes an id for the message of a refusal. */
+export function quote(id: string): string {
+  return JSON.stringify(id);
 }

@@ -1,21 +1,18 @@
 import { BacklogProblems } from "./backlog_problems.ts";
 import {
   type Cancel,
-  type Clock,
   ConveyorError,
   DELIVERY_LIMITS,
   type DeliveryLimits,
   type Millis,
   type NodeId,
-  type Rng,
-  type Timers,
 } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { sleep, waitAtMost } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import type { Deferral } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
+import { type Env, rateLimited } from "../../base/telemetry/mod.ts";
 import type { NodeKeys } from "../keys/node_keys.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { EvaluationBudget } from "../routing/evaluation_budget.ts";
@@ -38,14 +35,10 @@ import {
 import { hasLocalDlq } from "./plan.ts";
 import { getOwnedPartitions, type PausePipeline, publicSourceOf } from "../../cluster/state/mod.ts";
 
-export type DispatcherOptions = {
+export type DispatcherOptions = Env & {
   readonly records: RecordRouter;
   readonly plane: ControlPlane;
   readonly nodeId: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly rng: Rng;
-  readonly logger: Logger;
   readonly stepAccess: StepAccess;
   /** A job keeps the keys of `dedupe` itself. */
   readonly keys?: NodeKeys | undefined;
@@ -212,13 +205,13 @@ export class Dispatcher implements RunnerEvents {
       this.onIdle();
     });
     const runners = [...this.#runners.values()];
-    const halt = () => runners.forEach((runner) => runner.halt());
+    const halt = () => runners.forEach((runner) => runner.calls.halt());
     // A record is finished only when all sinks have it.
-    for (const runner of runners) if (runner.hasOneSink) runner.halt();
+    for (const runner of runners) if (runner.hasOneSink) runner.calls.halt();
     const cancelHalt = timers.after(limits.drainSinksMs, halt);
     // A later call could be cancelled after its write, and would then be repeated.
     const cancelLast = timers.after(graceMs * limits.callingShareOfGrace, () => {
-      for (const runner of runners) runner.refuseCalls();
+      for (const runner of runners) runner.calls.refuse();
       this.onIdle();
     });
     this.onIdle();
@@ -239,7 +232,7 @@ export class Dispatcher implements RunnerEvents {
     if (graceMs > 0) {
       halt();
       this.#abort.abort();
-      await this.#briefly(runners.map((runner) => runner.callsEnded()));
+      await this.#briefly(runners.map((runner) => runner.calls.whenEnded()));
       await this.#briefly(runners.map((runner) => runner.closeAndKeep()));
     }
     this.held.close();
@@ -253,18 +246,16 @@ export class Dispatcher implements RunnerEvents {
   /** A stop does not wait for a step or a disk that hangs. */
   async #briefly(tasks: readonly Promise<void>[]): Promise<void> {
     const { timers, limits } = this.#options;
-    const late = Promise.withResolvers<void>();
-    const cancel = timers.after(limits.stopStepMs, late.resolve);
-    await Promise.race([Promise.all(tasks), late.promise]).finally(cancel);
+    await waitAtMost(timers, limits.stopStepMs, Promise.all(tasks));
   }
 
   onIdle(): void {
     if (!this.isStopping) return;
     // A call that is cancelled can have been written, and would be repeated.
     const isAwaited = (
-      { driver: { isBusy, core }, hasHalted, onlyWaitsForMemory }: PipelineRunner,
+      { driver: { isBusy, core }, calls, onlyWaitsForMemory }: PipelineRunner,
     ) =>
-      isBusy && !hasHalted && !onlyWaitsForMemory &&
+      isBusy && !calls.hasHalted && !onlyWaitsForMemory &&
       (this.#waitsForBlocked || !core.isBlocked || core.expectsAnswer);
     if (this.#runners.values().some(isAwaited)) return;
     this.held.flushAll();

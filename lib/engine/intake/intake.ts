@@ -1,29 +1,7 @@
-import {
-  type Cancel,
-  type Clock,
-  ConveyorError,
-  type Millis,
-  RECORD_LIMITS,
-  type Timers,
-} from "../../base/mod.ts";
+import { type Cancel, ConveyorError, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { sleep, unlessAborted, yieldToIo } from "../../base/wait.ts";
-import type {
-  Backpressure,
-  CreditPriority,
-  Partition,
-  RecordBuffer,
-  RecordRun,
-} from "../buffer/mod.ts";
-import type { Holder } from "../replication/core/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
-import { publicSourceOf } from "../../cluster/state/mod.ts";
-import type { DiskUse, NoteChange, RecordStore } from "../../cluster/storage/mod.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
-import type { Audiences } from "../store/audiences.ts";
-import type { IdempotencyKeyLog } from "../store/idempotency_key_log.ts";
-import { encodeWatermarks, NOTE_KEYS } from "../store/notes.ts";
-import type { RecordWriter } from "../store/record_writer.ts";
-import type { StoreRepair } from "../store/store_repair.ts";
+import type { Backpressure, CreditPriority } from "../buffer/mod.ts";
+import type { DiskUse } from "../../cluster/storage/mod.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
 import { KeyExpiry } from "./key_expiry.ts";
 import { PostLines } from "./post_line.ts";
@@ -35,53 +13,14 @@ import {
   type SourcePipelines,
 } from "./push_admitter.ts";
 import { findStep, readsQueue } from "../catalog/mod.ts";
+import type { StoreParts } from "../store_parts.ts";
+import { type Copier, type HandedOver, PushWriter } from "./push_writer.ts";
 
-/** Where records come from that another node, or this one, has had before. They may use a part of the reserve. */
-export type HandedOver = {
-  /** The node that keeps a copy of the records, so that they need no other before the answer. */
-  readonly keptBy?: Holder | undefined;
-  /** Whether the records replace copies on this node's disk, and may use more of its reserve. */
-  readonly isOwnCopy?: boolean | undefined;
-};
-
-export type CopyOrigin = Pick<HandedOver, "keptBy"> & { readonly needsAck: boolean };
-
-/** Copies stored records to another node. */
-export interface Copier {
-  /** Whether this node may accept records of the partition now. */
-  isOwner(partition: Partition): boolean;
-  /** `needsAck`: the offset must not pass the run before it has a copy. */
-  add(partition: Partition, run: RecordRun, origin: CopyOrigin): void;
-  /**
-   * Resolves when what the partitions have now needs no copy or has one; with false if one of them gets
-   * another epoch before. `onSlow` is called while no node takes copies.
-   */
-  whenCopied(partitions: Iterable<Partition>, onSlow: () => void): Promise<boolean> | true;
-}
-
-export type IntakeOptions = {
-  readonly buffer: RecordBuffer;
-  readonly store: RecordStore;
-  readonly plane: ControlPlane;
-  readonly pipelines: PipelineView;
-  readonly audiences: Audiences;
-  readonly keys: IdempotencyKeyLog;
-  readonly writer: RecordWriter;
-  readonly repair: StoreRepair;
-  readonly clock: Clock;
-  readonly timers: Timers;
+export type IntakeOptions = StoreParts & {
   readonly placement: Placement;
   readonly copier: Copier;
   /** Whether no node takes copies now. */
   readonly lacksHolder: () => boolean;
-  /** Called when a partition has new records. */
-  readonly onStored: (partition: Partition, pipelineIds: Iterable<string>) => void;
-  /** Called when a partition has a new watermark. */
-  readonly onWatermark: (partition: Partition) => void;
-  /** Called when a push has to wait because these pipelines, or the node, are full. */
-  readonly onFull: (pipelineIds: Iterable<string>) => void;
-  /** Called when more of its records can be delivered. */
-  readonly onVouched: (partition: Partition) => void;
 };
 
 export type PushOptions = HandedOver & {
@@ -116,8 +55,8 @@ const LINE_CHECK_MS: Millis = 250;
  * it is on disk, and in a cluster on a second one. While the buffer is full or the disk cannot be written, pushes wait.
  */
 export class Intake {
-  readonly #options: IntakeOptions;
   readonly #admitter: PushAdmitter;
+  readonly #writer: PushWriter;
   readonly #keyExpiry: KeyExpiry;
   readonly #lines: PostLines;
   #cancelLineCheck: Cancel | undefined;
@@ -128,14 +67,14 @@ export class Intake {
   readonly #counts = { accepted: 0, duplicate: 0, rejected: 0 };
   #isStopped = false;
 
-  constructor(options: IntakeOptions) {
-    this.#options = options;
+  constructor(private readonly options: IntakeOptions) {
     const { buffer, audiences, placement, copier, pipelines } = options;
     // With `dead_letter`, only a pipeline that is filled makes room.
     const takesWhole = (id: string, sourceId: string) =>
       this.#takesPosts(id, sourceId) && pipelines.get(id)?.spec.whenFull === "pause";
     const lines = this.#lines = new PostLines(options.clock);
     this.#admitter = new PushAdmitter(buffer, audiences, placement, copier, takesWhole, lines);
+    this.#writer = new PushWriter(options);
     this.#keyExpiry = new KeyExpiry(buffer, options.timers);
   }
 
@@ -180,7 +119,7 @@ export class Intake {
     const isLong = client.isBuiltIn &&
       batches.some(({ records }) => records.length > RECORD_LIMITS.unpausedRecords);
     for (;;) {
-      if (isLong) await yieldToIo(this.#options.timers);
+      if (isLong) await yieldToIo(this.options.timers);
       const releaseCount = this.#releaseCount;
       const pipelines = pipelineIds === undefined
         ? await this.findPipelines(push.sourceIds, client.isDraining)
@@ -189,7 +128,7 @@ export class Intake {
       if (pipelineIds === undefined && this.#mustNotStore(pipelines, canWait)) {
         if (!canWait) return push;
         this.#pause(push, pipelines, client);
-        await sleep(this.#options.timers, HOLDER_CHECK_MS);
+        await sleep(this.options.timers, HOLDER_CHECK_MS);
         continue;
       }
       if (pipelineIds !== undefined && this.#defersHandOver(origin)) return push;
@@ -197,7 +136,7 @@ export class Intake {
       if (write === undefined) continue;
       const isFull = !push.isComplete && !write.isFenced;
       this.#watchLines();
-      if (isFull) this.#options.onFull(new Set([...pipelines.values()].flat()));
+      if (isFull) this.options.events.onFull(new Set([...pipelines.values()].flat()));
       if (!isFull || !canWait) {
         for (const { result, count } of push.results.flat()) this.#counts[result.status] += count;
         return push;
@@ -225,7 +164,7 @@ export class Intake {
       const message = `${pipeline} records of source ${JSON.stringify(sourceId)}`;
       throw new ConveyorError("not_found", message);
     }
-    const { buffer, clock, repair, pipelines } = this.#options;
+    const { buffer, clock, repair, pipelines } = this.options;
     // The others make space when a push waits for them.
     const limiting = pipelineIds.filter((id) => pipelines.get(id)?.spec.whenFull !== "dead_letter");
     const backlogs = limiting.map((id) => buffer.backlog(id));
@@ -244,8 +183,8 @@ export class Intake {
 
   /** The number of records that these pipelines can take now. If that is 0, it asks them for room. */
   findRoom(pipelineIds: readonly string[]): number {
-    const room = this.#options.buffer.freeCapacity(pipelineIds);
-    if (room === 0) this.#options.onFull(pipelineIds);
+    const room = this.options.buffer.freeCapacity(pipelineIds);
+    if (room === 0) this.options.events.onFull(pipelineIds);
     return room;
   }
 
@@ -259,10 +198,10 @@ export class Intake {
 
   /** See `Partition.vouch`. */
   vouch(sourceId: string, number: number, offset: bigint, sequence: bigint): void {
-    const partition = this.#options.buffer.findPartition(sourceId, number);
+    const partition = this.options.buffer.findPartition(sourceId, number);
     if (partition === undefined || !partition.hasEarlierOwners) return;
     partition.vouch(offset, sequence);
-    this.#options.onVouched(partition);
+    this.options.events.onDeliverable(partition);
   }
 
   /** Records have left the buffer: resumes pushes that wait for capacity. */
@@ -284,7 +223,7 @@ export class Intake {
   /** Time alone can end a turn, and so give room to the posts behind it. */
   #watchLines(): void {
     if (this.#lines.isEmpty || this.#isStopped) return;
-    this.#cancelLineCheck ??= this.#options.timers.after(LINE_CHECK_MS, () => {
+    this.#cancelLineCheck ??= this.options.timers.after(LINE_CHECK_MS, () => {
       this.#cancelLineCheck = undefined;
       if (this.#lines.expire()) this.onCapacityReleased();
       this.#watchLines();
@@ -296,7 +235,7 @@ export class Intake {
    * forwarded does not notice that its client is gone, so it cannot wait here.
    */
   #mustNotStore(pipelines: SourcePipelines, canWait: boolean): boolean {
-    const { repair, lacksHolder } = this.#options;
+    const { repair, lacksHolder } = this.options;
     const lacksDisk = !canWait && this.#lacksDisk();
     if (!(lacksDisk || lacksHolder()) || !this.#isPost(pipelines)) return false;
     if (lacksDisk) void repair.waitForDiskSpace("records");
@@ -306,12 +245,12 @@ export class Intake {
   /** The earlier owner tries again. While it waits for a response, it hands over to no other node. */
   #defersHandOver({ keptBy, isOwnCopy }: HandedOver): boolean {
     if (keptBy !== undefined || isOwnCopy || !this.#lacksDisk("outputs")) return false;
-    void this.#options.repair.waitForDiskSpace("outputs");
+    void this.options.repair.waitForDiskSpace("outputs");
     return true;
   }
 
   #lacksDisk(use: DiskUse = "records"): boolean {
-    const { store } = this.#options;
+    const { store } = this.options;
     return store.failed || !store.hasDiskSpace(use, 0);
   }
 
@@ -322,7 +261,7 @@ export class Intake {
   }
 
   #takesPosts(pipelineId: string, sourceId: string): boolean {
-    const stages = this.#options.pipelines.get(pipelineId)?.spec.stages ?? [];
+    const stages = this.options.pipelines.get(pipelineId)?.spec.stages ?? [];
     return stages.some((stage) =>
       stage.stageType === "source" && stage.selector.serviceName === sourceId &&
       (findStep("source", stage.builtin)?.push !== undefined || readsQueue(stage))
@@ -336,7 +275,7 @@ export class Intake {
     client: PushClient,
     handedOver: HandedOver | undefined,
   ): Promise<PendingWrite | undefined> {
-    const { repair, clock, copier } = this.#options;
+    const { repair, clock, copier } = this.options;
     // The disk can be full of records that wait for those of an earlier owner.
     const use = handedOver?.isOwnCopy ? "moves" : handedOver ? "outputs" : "records";
     if (this.#lacksDisk(use)) {
@@ -352,9 +291,9 @@ export class Intake {
       client.isDraining,
     );
     try {
-      await this.#write(pending, handedOver);
+      await this.#writer.write(pending, handedOver);
     } catch (error) {
-      this.#withdraw(pending);
+      this.#writer.withdraw(pending);
       push.rewind(start);
       await this.#waitForDisk(push, pipelines, client, repair.waitForRepair(error));
       return undefined;
@@ -365,74 +304,13 @@ export class Intake {
       pending.partitions,
       () => this.#pause(push, pipelines, client),
     );
-    if (copied !== true) void copied.then(() => this.#onCopied(pending));
+    if (copied !== true) void copied.then(() => this.#writer.onCopied(pending));
     if (copied === true || await unlessAborted(copied, client.signal)) return pending;
     this.#throwIfEnded(client);
     // The next owner answers for the records.
     push.rewind(start);
     pending.isFenced = true;
     return pending;
-  }
-
-  /** A pipeline with `exactlyOnce` takes records only now. */
-  #onCopied({ runs }: PendingWrite): void {
-    const { pipelines, onStored } = this.#options;
-    for (const { partition, run: { audience } } of runs) {
-      const ids = audience.pipelineIds.filter((id) => pipelines.get(id)?.hasExactlyOnce);
-      if (ids.length > 0) onStored(partition, ids);
-    }
-  }
-
-  /** Forgets records that could not be stored. */
-  #withdraw({ runs, keys }: PendingWrite): void {
-    const { buffer } = this.#options;
-    for (const { partition, run } of runs) {
-      buffer.withdraw(partition, run);
-      for (const key of run.keys ?? []) {
-        buffer.source(publicSourceOf(partition.sourceId)).keys.delete(key);
-      }
-    }
-    for (const [sourceId, sourceKeys] of keys) {
-      for (const key of sourceKeys) buffer.source(sourceId).keys.delete(key);
-    }
-  }
-
-  async #write(pending: PendingWrite, handedOver: HandedOver | undefined): Promise<void> {
-    const { buffer, keys, audiences, writer, clock, onStored, onWatermark } = this.#options;
-    const { runs, recordCounts, watermarks } = pending;
-    const definitions = audiences.unstoredDefinitions();
-    const keyNotes = keys.notesFor(pending.keys);
-    // Duplicates need a write too: it completes after that of the first occurrence.
-    const positions = await writer.writeOnce({
-      packed: pending.items,
-      notes: [...definitions.notes, ...keyNotes.notes, ...this.#addWatermarks(pending)],
-    });
-    definitions.markStored();
-    keyNotes.markStored();
-    const now = clock.monotonic();
-    let at = 0;
-    for (const { partition, run } of runs) {
-      run.markStored(positions.slice(at, at += run.count), now);
-      run.isInherited = handedOver !== undefined;
-      // Records that are handed over have had their ack, and must drain while no holder has room.
-      this.#options.copier.add(partition, run, { ...handedOver, needsAck: !handedOver });
-    }
-    for (const [sourceId, count] of recordCounts) buffer.flow.credits.spend(sourceId, count);
-    for (const { partition, run } of runs) onStored(partition, run.audience.pipelineIds);
-    for (const { sourceId, partition } of watermarks) {
-      onWatermark(buffer.source(sourceId).partition(partition));
-    }
-  }
-
-  #addWatermarks({ watermarks }: PendingWrite): NoteChange[] {
-    return watermarks.map(({ sourceId, partition: number, position, timestamp }) => {
-      const partition = this.#options.buffer.source(sourceId).partition(number);
-      partition.addWatermark(position, timestamp);
-      return {
-        key: NOTE_KEYS.watermarks(sourceId, number),
-        value: encodeWatermarks(partition.watermarks.list),
-      };
-    });
   }
 
   /** Resolves when capacity was released after `releaseCount`. */
@@ -479,7 +357,7 @@ export class Intake {
   }
 
   #backpressureOf(pipelineIds: readonly string[]): Backpressure {
-    const { buffer, clock, repair } = this.#options;
+    const { buffer, clock, repair } = this.options;
     const backlogs = pipelineIds.map((id) => buffer.backlog(id));
     const backpressure = buffer.flow.backpressure(backlogs, clock.monotonic());
     if (!repair.isActive) return backpressure;
@@ -488,7 +366,7 @@ export class Intake {
 
   /** By the state of this node. `PushRouter` has brought that up to date. */
   async findPipelines(sourceIds: readonly string[], isDraining = false): Promise<SourcePipelines> {
-    const { plane, pipelines } = this.#options;
+    const { plane, pipelines } = this.options;
     return await plane.read((state) => {
       pipelines.update(state);
       return new Map(sourceIds.map((sourceId) => {

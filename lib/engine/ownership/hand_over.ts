@@ -3,23 +3,19 @@ import type { Partition, RunPart } from "../buffer/mod.ts";
 import { committedOffsetsOf, getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { ResultRange } from "../intake/push.ts";
 import type { Placement } from "../intake/push_admitter.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { RecordWriter } from "../store/record_writer.ts";
 import type { Claims } from "./claims.ts";
 import { HandOverSender } from "./hand_over_sender.ts";
-import type { RemotePush, RemotePushResult } from "./remote_push.ts";
+import type { PushTo } from "./remote_push.ts";
+import type { StoreParts } from "../store_parts.ts";
 
-export type HandOverOptions = NodeParts & {
-  readonly writer: RecordWriter;
+export type HandOverOptions = StoreParts & {
   readonly claims: Claims;
-  readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
+  readonly pushTo: PushTo;
   readonly placement: Pick<Placement, "sourceOfUnnumbered">;
   readonly comparisons: {
     /** Whether the owner has these records and a copy of them. False if they are too small to ask. */
     isCopiedBy(owner: NodeId, partition: Partition, parts: readonly RunPart[]): Promise<boolean>;
   };
-  /** The records of the partition have left this node. */
-  readonly onHandedOver: (partition: Partition) => void;
 };
 
 /** Handed over in parallel, so that they share pushes and writes. */
@@ -31,11 +27,9 @@ const CONCURRENT_PARTITIONS = 1_000;
  * move to the internal source in the same way.
  */
 export class HandOver {
-  readonly #options: HandOverOptions;
   readonly #sender: HandOverSender;
 
-  constructor(options: HandOverOptions) {
-    this.#options = options;
+  constructor(private readonly options: HandOverOptions) {
     this.#sender = new HandOverSender({
       writer: options.writer,
       // Records that stay on this disk do not wait for a copy: a crash meanwhile would leave them there twice.
@@ -46,14 +40,14 @@ export class HandOver {
 
   /** Sends what the owners take now. Fails only in the end, so that no partition holds up the others. */
   async send(ids: readonly PartitionId[]): Promise<void> {
-    const { buffer, onHandedOver } = this.#options;
+    const { buffer, events } = this.options;
     const errors: unknown[] = [];
     const partitions = ids.flatMap((id) => buffer.findPartition(id.sourceId, id.partition) ?? []);
     while (partitions.length > 0) {
       await Promise.all(
         partitions.splice(0, CONCURRENT_PARTITIONS).map((partition) =>
           this.#send(partition).then(
-            (isDone) => isDone && onHandedOver(partition),
+            (isDone) => isDone && events.onHandedOver(partition),
             (error: unknown) => errors.push(error),
           )
         ),
@@ -64,7 +58,7 @@ export class HandOver {
 
   /** Returns false if some records have to wait. */
   async #send(partition: Partition): Promise<boolean> {
-    const { plane, nodeId, claims, writer, placement } = this.#options;
+    const { plane, nodeId, claims, writer, placement } = this.options;
     const id = { sourceId: partition.sourceId, partition: partition.number };
     for (;;) {
       const { owner: current, offset, countedUpTo } = await plane.read((state) => {
@@ -98,7 +92,7 @@ export class HandOver {
         ? undefined
         : partition.watermarks.findReached(last.run.numberAt(last.to - 1));
       const isCopied = watermark === undefined && part.run.first > 0n &&
-        await this.#options.comparisons.isCopiedBy(owner, partition, parts);
+        await this.options.comparisons.isCopiedBy(owner, partition, parts);
       const count = parts.reduce((sum, { from, to }) => sum + to - from, 0);
       const results: readonly ResultRange[] = isCopied
         ? [{ result: { status: "duplicate" }, count }]
@@ -130,13 +124,13 @@ export class HandOver {
 
   /** Sends the source's newest watermark if it waits for no record here. */
   async #sendWatermark(partition: Partition, owner: NodeId | undefined): Promise<boolean> {
-    const { writer } = this.#options;
+    const { writer } = this.options;
     const { sourceId, number } = partition;
     const watermark = partition.watermarks.list.at(-1);
     if (watermark === undefined) return true;
     if (owner === undefined) {
       // No node can take it, so this one reports it.
-      this.#options.onHandedOver(partition);
+      this.options.events.onHandedOver(partition);
       return false;
     }
     await this.#sender.send({ owner, watermark: { sourceId, partition: number, ...watermark } });
@@ -148,7 +142,7 @@ export class HandOver {
     for (const { result, count } of results) {
       if (result.status !== "rejected") continue;
       const fields = { source: sourceId, partition: number, records: count, reason: result.reason };
-      this.#options.logger.error("lost records that were damaged on disk", fields);
+      this.options.logger.error("lost records that were damaged on disk", fields);
     }
   }
 }

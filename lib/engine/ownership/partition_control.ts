@@ -1,5 +1,5 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
-import { pollUntil } from "../../base/wait.ts";
+import { pollUntil, waitAtMost } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
 import {
@@ -12,14 +12,12 @@ import {
   publicSourceOf,
   type SourcePosition,
 } from "../../cluster/state/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { Claims, Roles } from "./claims.ts";
 import type { Departures } from "./departures.ts";
 import type { OwnerLease } from "./owner_lease.ts";
+import type { StoreParts } from "../store_parts.ts";
 
-export type PartitionControlOptions = NodeParts & {
-  readonly pipelines: PipelineView;
+export type PartitionControlOptions = StoreParts & {
   readonly claims: Claims;
   readonly roles: Roles;
   readonly departures: Departures;
@@ -129,9 +127,7 @@ export class PartitionControl {
     const mustStay = ({ sourceId, partition }: PartitionId): boolean =>
       pipelines.nodeFor(plane.localState, publicSourceOf(sourceId)) === nodeId &&
       buffer.findPartition(sourceId, partition)?.isEmpty === false;
-    const late = Promise.withResolvers<void>();
-    const cancel = timers.after(RETIRE_ANSWER_MS, late.resolve);
-    await Promise.race([this.#evict(mustStay), late.promise]).finally(cancel);
+    await waitAtMost(timers, RETIRE_ANSWER_MS, this.#evict(mustStay));
   }
 
   /**

@@ -1,15 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { type Identity, isOtherUser, mayCall, requireOwner } from "../../../base/auth/mod.ts";
-import {
-  type Admission,
-  API_LIMITS,
-  type Clock,
-  ConveyorError,
-  invalidArgument,
-  type Timers,
-} from "../../../base/mod.ts";
+import { type Admission, API_LIMITS, ConveyorError, invalidArgument } from "../../../base/mod.ts";
 import type { LocalCallOptions, LocalCalls } from "../../grpc/mod.ts";
-import type { Logger } from "../../../base/telemetry/mod.ts";
+import type { LogEnv } from "../../../base/telemetry/mod.ts";
 import { isSameOrigin, refuseHost } from "../browser_requests.ts";
 import { type HttpAccess, identifyClient } from "../client_identity.ts";
 import type { Output, RouteName } from "./contract.ts";
@@ -27,7 +20,7 @@ import { getSession, signIn, signOut } from "./session.ts";
 import { checkTap, streamTap, type TapParameters } from "./tap.ts";
 import { type StateSize, WatchedPath } from "./watched_path.ts";
 
-export type HttpApiOptions = {
+export type HttpApiOptions = LogEnv & {
   readonly admission?: Admission;
   readonly access: HttpAccess;
   /** Undefined until the node has started. */
@@ -37,22 +30,17 @@ export type HttpApiOptions = {
   /** Names of the node in URLs, besides IP addresses and localhost. */
   readonly hostnames: readonly string[];
   readonly version: string;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
 };
 
 /** Serves the routes of the API by calls of the gRPC interface. */
 export class HttpApi {
-  readonly #options: HttpApiOptions;
   readonly #bodies: BodyReader;
   readonly #rates: RateMeter;
   readonly #streams: EventStreams;
   /** By permissions of the client and path. */
   readonly #watched = new Map<string, WatchedPath>();
 
-  constructor(options: HttpApiOptions) {
-    this.#options = options;
+  constructor(private readonly options: HttpApiOptions) {
     this.#bodies = new BodyReader(options.timers, options.admission);
     this.#rates = new RateMeter(options.clock);
     this.#streams = new EventStreams(options);
@@ -73,7 +61,7 @@ export class HttpApi {
   #toErrorResponse(error: unknown): ApiResponse {
     if (!(error instanceof ConveyorError)) {
       const cause = error instanceof Error ? error : String(error);
-      this.#options.logger.error("http: request failed", { error: cause });
+      this.options.logger.error("http: request failed", { error: cause });
     }
     return toErrorResponse(error);
   }
@@ -92,11 +80,11 @@ export class HttpApi {
       : readQuery(match.name, searchParams);
     const parameters = parseParameters(match.name, { ...given, ...match.parameters });
     const client = { identity, address: request.socket.remoteAddress ?? "" };
-    const { access } = this.#options;
+    const { access } = this.options;
     const { cookie } = request.headers;
     switch (match.name) {
       case "GET /api/openapi.json":
-        return { status: 200, body: openApiDocument(this.#options.version) };
+        return { status: 200, body: openApiDocument(this.options.version) };
       case "GET /api/session":
         return { status: 200, body: getSession(identity, access) };
       case "POST /api/session":
@@ -127,7 +115,7 @@ export class HttpApi {
 
   /** Throws `permission_denied` for requests that another website has caused. */
   #checkOrigin(request: IncomingMessage): void {
-    const { hostnames, access } = this.#options;
+    const { hostnames, access } = this.options;
     const refusal = refuseHost(request, hostnames, access.authenticator.isEnabled);
     if (refusal !== undefined) throw new ConveyorError("permission_denied", refusal);
     if (isSameOrigin(request.headers)) return;
@@ -135,7 +123,7 @@ export class HttpApi {
   }
 
   async #identify(request: IncomingMessage, name: RouteName): Promise<Identity> {
-    const result = await identifyClient(request, ROUTES[name], this.#options.access);
+    const result = await identifyClient(request, ROUTES[name], this.options.access);
     if (!("reason" in result)) return result;
     const code = result.status === 401 ? "unauthenticated" : "permission_denied";
     throw new ConveyorError(code, result.reason);
@@ -164,7 +152,7 @@ export class HttpApi {
   }
 
   #contextOf(client: LocalCallOptions): ApiContext {
-    const calls = this.#options.calls();
+    const calls = this.options.calls();
     if (calls === undefined) {
       throw new ConveyorError("unavailable", "the node is starting", 1_000);
     }
@@ -172,12 +160,12 @@ export class HttpApi {
       call: (method, request) => calls.call(method, request, client),
       stream: (method, request, onMessage) => calls.stream(method, request, client, onMessage),
     };
-    const { clock } = this.#options;
+    const { clock } = this.options;
     return {
       identity: client.identity,
       grpc,
       rates: this.#rates,
-      runTrial: this.#options.runTrial,
+      runTrial: this.options.runTrial,
       now: () => clock.wall(),
     };
   }
@@ -196,8 +184,8 @@ export class HttpApi {
         const { status, body } = await this.#read(name, parameters, client);
         return JSON.stringify({ path, status, body } satisfies Output<"GET /api/events">);
       };
-      const stateSize = name === "GET /api/pipelines/{id}" ? undefined : this.#options.stateSize;
-      const options = { ...this.#options, stateSize };
+      const stateSize = name === "GET /api/pipelines/{id}" ? undefined : this.options.stateSize;
+      const options = { ...this.options, stateSize };
       watched = new WatchedPath(read, options, () => this.#watched.delete(key));
       this.#watched.set(key, watched);
     }

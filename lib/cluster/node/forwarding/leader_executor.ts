@@ -1,9 +1,8 @@
 import {
-  type Clock,
   ConveyorError,
   type Millis,
   type NodeId,
-  type Timers,
+  type Timing,
   WAIT_LIMITS,
 } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
@@ -13,12 +12,10 @@ import { encodeForwarded, type ForwardedRequest } from "./request_codec.ts";
 
 const RETRY_MS: Millis = 20;
 
-export type LeaderExecutorOptions = {
+export type LeaderExecutorOptions = Timing & {
   readonly nodeId: NodeId;
   readonly leadership: Leadership;
   readonly client: LeaderClient;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** Throws when the node is stopping. */
   readonly checkOpen: () => void;
 };
@@ -32,11 +29,7 @@ export type LeaderOperation<T> = {
 
 /** Executes operations on the leader: on this node if it is the leader, otherwise by forwarding. */
 export class LeaderExecutor {
-  readonly #options: LeaderExecutorOptions;
-
-  constructor(options: LeaderExecutorOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: LeaderExecutorOptions) {}
 
   /**
    * Retries operations that were certainly not executed, because the leader may have changed.
@@ -44,7 +37,7 @@ export class LeaderExecutor {
    * Creates no timer and no signal unless it has to wait: they would cost a fifth of a write.
    */
   async execute<T>(operation: LeaderOperation<T>, signal?: AbortSignal): Promise<T> {
-    const { nodeId, clock, timers, leadership, client, checkOpen } = this.#options;
+    const { nodeId, clock, timers, leadership, client, checkOpen } = this.options;
     const { executeLocally, request, decodeResponse } = operation;
     const deadline = clock.monotonic() + WAIT_LIMITS.leaderMs;
     for (;;) {

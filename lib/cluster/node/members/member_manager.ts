@@ -6,7 +6,6 @@ import {
   type Millis,
   type NodeId,
   type Term,
-  type Timers,
 } from "../../../base/mod.ts";
 import {
   changeMembers,
@@ -17,23 +16,19 @@ import {
   type MembershipChange,
   startedMembers,
 } from "../../raft/mod.ts";
-import { findWorker, isReservedId, isWorker } from "../../state/mod.ts";
-import type { Command, ForgetNode } from "../../state/mod.ts";
-import type { Applier } from "../consensus/applier.ts";
+import { findWorker, type ForgetNode, isReservedId, isWorker } from "../../state/mod.ts";
 import type { RaftDriver } from "../consensus/raft_driver.ts";
 import { CatchUp } from "./catch_up.ts";
+import type { ManagerParts } from "../manager_parts.ts";
 
-export type MemberManagerOptions = {
+export type MemberManagerOptions = ManagerParts & {
   readonly nodeId: NodeId;
   /** This node's Raft address, as the others reach it. */
   readonly address: string;
   readonly driver: Pick<RaftDriver, "core" | "step">;
-  readonly applier: Pick<Applier, "state">;
   readonly clock: Pick<Clock, "monotonic">;
-  readonly timers: Timers;
   readonly electionTimeout: Millis;
   readonly intervalMs: Millis;
-  readonly propose: (command: Command) => Promise<unknown>;
   readonly isHealthy: (id: NodeId) => boolean;
   /** Whether the node may still deliver records of its partitions. */
   readonly isActiveOwner: (id: NodeId) => boolean;
@@ -49,7 +44,6 @@ type PendingChange = {
 
 /** Changes the members of the cluster while this node is the leader, one at a time. */
 export class MemberManager {
-  readonly #options: MemberManagerOptions;
   readonly #catchUp: CatchUp;
   /** Changes in the log, by index. */
   readonly #pending = new Map<LogIndex, PendingChange>();
@@ -58,8 +52,7 @@ export class MemberManager {
   #isRunning = false;
   #cancelCheck: Cancel | undefined;
 
-  constructor(options: MemberManagerOptions) {
-    this.#options = options;
+  constructor(private readonly options: MemberManagerOptions) {
     this.#catchUp = new CatchUp(options.electionTimeout);
   }
 
@@ -94,7 +87,7 @@ export class MemberManager {
    * `unavailable` if it can succeed later.
    */
   async change(change: MembershipChange): Promise<LogIndex> {
-    const { applier, nodeId } = this.#options;
+    const { applier, nodeId } = this.options;
     const membership = this.#membership();
     if (change.type === "add") {
       this.#checkAdded(change.id, change.address, membership);
@@ -111,7 +104,7 @@ export class MemberManager {
     const { removedNodes } = applier.state;
     // A leader that is being removed starts no other removal: no voter might remain.
     if (change.id === nodeId || (removedNodes.has(nodeId) && !removedNodes.has(change.id))) {
-      this.#options.driver.step({ type: "transfer_leadership" });
+      this.options.driver.step({ type: "transfer_leadership" });
       throw new ConveyorError("unavailable", `node ${nodeId} hands over the lead first; try again`);
     }
     this.#checkInactive(change.id);
@@ -123,7 +116,7 @@ export class MemberManager {
   /** Also removes a worker that has got its id, but has never joined. */
   async #removeWorker(change: Removal, membership: Membership): Promise<LogIndex> {
     if (change.type === "remove") this.#checkInactive(change.id);
-    const { removedNodes } = this.#options.applier.state;
+    const { removedNodes } = this.options.applier.state;
     if (!removedNodes.has(change.id)) await this.#forget(change, membership);
     // Many workers can leave at once, and only one change of members is possible at a time.
     this.#scheduleCheck();
@@ -131,14 +124,14 @@ export class MemberManager {
   }
 
   #checkInactive(id: NodeId): void {
-    const { applier, isActiveOwner } = this.#options;
+    const { applier, isActiveOwner } = this.options;
     if (applier.state.offsets.ownedCount(id) === 0 || !isActiveOwner(id)) return;
     const message = `node ${id} may still deliver records; try again in some seconds`;
     throw new ConveyorError("unavailable", message);
   }
 
   #checkEnrolled(id: NodeId, incarnation: string): void {
-    const { workers } = this.#options.applier.state.removedNodes;
+    const { workers } = this.options.applier.state.removedNodes;
     if (findWorker(workers, id)?.incarnation === incarnation) return;
     throw new ConveyorError("failed_precondition", `node ${id} is not a worker of this cluster`);
   }
@@ -157,11 +150,11 @@ export class MemberManager {
     };
     this.#removals.add(command);
     try {
-      await this.#options.propose(command);
+      await this.options.propose(command);
     } finally {
       this.#removals.delete(command);
     }
-    if (this.#options.applier.state.removedNodes.has(nodeId)) return;
+    if (this.options.applier.state.removedNodes.has(nodeId)) return;
     const message =
       `node ${nodeId} may have the only copy of some records; try again in some seconds`;
     throw new ConveyorError("unavailable", message);
@@ -169,7 +162,7 @@ export class MemberManager {
 
   #isBeingRemoved(id: NodeId): boolean {
     if (!this.#membership().members.some((member) => member.id === id)) return false;
-    return this.#options.applier.state.removedNodes.has(id) ||
+    return this.options.applier.state.removedNodes.has(id) ||
       this.#removals.values().some(({ nodeId }) => nodeId === id);
   }
 
@@ -178,7 +171,7 @@ export class MemberManager {
    * already.
    */
   transfer(from: NodeId, target: NodeId | undefined): void {
-    const { driver, nodeId, isHealthy } = this.#options;
+    const { driver, nodeId, isHealthy } = this.options;
     if (nodeId !== from || nodeId === target) return;
     const { members } = this.#membership();
     const isPossible = members.some(({ id, voter }) =>
@@ -197,13 +190,13 @@ export class MemberManager {
   }
 
   #membership(): Membership {
-    const { membership } = this.#options.driver.core;
+    const { membership } = this.options.driver.core;
     if (this.#isRunning && membership !== undefined) return membership;
     throw new ConveyorError("unavailable", "this node is not the leader; try again");
   }
 
   #checkAdded(id: NodeId, address: string, { members }: Membership): void {
-    const { applier, address: ownAddress } = this.#options;
+    const { applier, address: ownAddress } = this.options;
     const { workers } = applier.state.removedNodes;
     if (isReservedId(workers, id)) {
       const message = `the id ${id} is reserved for workers: choose one below ${workers.baseId}`;
@@ -221,7 +214,7 @@ export class MemberManager {
   }
 
   #plan(change: MembershipChange): Membership | undefined {
-    const { isHealthy, nodeId, address } = this.#options;
+    const { isHealthy, nodeId, address } = this.options;
     const membership = this.#membership();
     const isSelf = (id: NodeId) => id === nodeId;
     const members = changeMembers(membership, change, (id) => isSelf(id) || isHealthy(id));
@@ -238,7 +231,7 @@ export class MemberManager {
     if (membership === undefined) return this.#confirmUnchanged();
     const entry = { kind: "membership", data: encodeMembership(membership) } as const;
     const { promise, resolve, reject } = Promise.withResolvers<LogIndex>();
-    const { driver } = this.#options;
+    const { driver } = this.options;
     const first = driver.core.lastPosition.index + 1;
     // First, since a single node can apply the entry at once.
     this.#pending.set(first, { term: driver.core.status.term, resolve, reject });
@@ -252,13 +245,13 @@ export class MemberManager {
 
   /** A repeated change has succeeded only once its first attempt is committed: that can be undone. */
   #confirmUnchanged(): LogIndex {
-    if (this.#membership().index > this.#options.driver.core.commitIndex) throw notNow();
+    if (this.#membership().index > this.options.driver.core.commitIndex) throw notNow();
     return 0;
   }
 
   #scheduleCheck(): void {
     if (!this.#isRunning) return;
-    this.#cancelCheck ??= this.#options.timers.after(this.#options.intervalMs, () => {
+    this.#cancelCheck ??= this.options.timers.after(this.options.intervalMs, () => {
       this.#cancelCheck = undefined;
       this.#check();
     });
@@ -266,7 +259,7 @@ export class MemberManager {
 
   /** Promotes learners that have caught up, and completes removals of an earlier leader. */
   #check(): void {
-    const { driver: { core }, applier, clock } = this.#options;
+    const { driver: { core }, applier, clock } = this.options;
     const { members } = this.#membership();
     const learners = members.filter((member) =>
       !member.voter && !member.worker && !isAwaited(member)

@@ -1,22 +1,12 @@
-import {
-  type Cancel,
-  type Clock,
-  type Millis,
-  RETENTION_LIMITS,
-  type Timers,
-} from "../../../base/mod.ts";
-import { type AgeState, type Command, findExpiredTokens, findIdleGroups } from "../../state/mod.ts";
-import type { Applier } from "../consensus/applier.ts";
-import type { NodeLogger } from "../logger.ts";
+import { type Cancel, type Millis, RETENTION_LIMITS, type Timing } from "../../../base/mod.ts";
+import { type AgeState, findExpiredTokens, findIdleGroups } from "../../state/mod.ts";
+import type { ManagerParts } from "../manager_parts.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 export type RetentionSettings = Pick<AgeState, "groupOffsetsMs" | "expiredTokensMs">;
 
-export type RetentionManagerOptions = {
-  readonly applier: Pick<Applier, "state">;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: NodeLogger;
-  readonly propose: (command: Command) => Promise<unknown>;
+export type RetentionManagerOptions = ManagerParts & Timing & {
+  readonly logger: BasicLogger;
   /** Undefined for a node that removes nothing. */
   readonly settings: RetentionSettings | undefined;
 };

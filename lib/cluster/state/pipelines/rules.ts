@@ -6,6 +6,7 @@ import {
   type Command,
   type CommandRefusal,
   type Outcome,
+  quote,
   refuse,
 } from "../command.ts";
 import type { VersionRules } from "../version_rules.ts";
@@ -66,10 +67,6 @@ export function checkPipelineCommand(
       return checkStage(table, command);
     case "resume_pipeline":
       return checkStage(table, command) ?? checkResume(table, command);
-    default: {
-      const unknown: never = command;
-      return unknown;
-    }
   }
 }
 
@@ -90,10 +87,6 @@ export function findUnchanged(
       return changedFields(pipeline.spec, command.spec).length === 0 ? pipeline : undefined;
     case "set_pipeline_enabled":
       return pipeline.spec.enabled === command.enabled ? pipeline : undefined;
-    default: {
-      const unknown: never = command;
-      return unknown;
-    }
   }
 }
 
@@ -294,8 +287,4 @@ function refused(outcome: CommandRefusal) {
 
 function noSuchPipeline(id: string): CommandRefusal {
   return refuse("not_found", `pipeline ${quote(id)} not found`);
-}
-
-function quote(id: string): string {
-  return JSON.stringify(id);
 }

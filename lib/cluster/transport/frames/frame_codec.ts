@@ -8,13 +8,13 @@ import type { Introduction as WireIntroduction } from "../../../../proto/gen/con
 import type { Refusal as WireRefusal } from "../../../../proto/gen/conveyor_etl/raft/Refusal.ts";
 import type { Welcome as WireWelcome } from "../../../../proto/gen/conveyor_etl/raft/Welcome.ts";
 import {
+  type ClusterId,
   ConveyorError,
   type ErrorCode,
   type Incarnation,
   messageOf,
   PROTO_DIR,
 } from "../../../base/mod.ts";
-import type { ClusterId } from "../../../base/mod.ts";
 import type { Introduction } from "../transport.ts";
 import {
   type FailureFrame,
@@ -128,10 +128,6 @@ function toWireFrame(frame: Frame): WireFrame {
       const { reason, message } = frame.refusal;
       return { refusal: { reason: REASON_NUMBERS[reason], message } };
     }
-    default: {
-      const rest: never = frame;
-      return rest;
-    }
   }
 }
 
@@ -185,10 +181,6 @@ function toWireHello({ version, purpose }: HelloFrame): WireHello {
       return { ...head, introduction: toWireIntroduction(purpose.introduction) };
     case undefined:
       return head;
-    default: {
-      const rest: never = purpose;
-      return rest;
-    }
   }
 }
 

@@ -3,12 +3,13 @@
  * The checksum is necessary because TCP's own has only 16 bits and misses some errors.
  */
 import { crc32 } from "node:zlib";
+import { dataViewOf } from "../../../base/mod.ts";
 
 export const HEADER_BYTES = 8;
 
 /** Fills in the first `HEADER_BYTES` bytes of `frame`; the body must already follow them. */
 export function fillHeader(frame: Uint8Array): Uint8Array {
-  const view = viewOf(frame);
+  const view = dataViewOf(frame);
   view.setUint32(0, frame.length - HEADER_BYTES);
   view.setUint32(4, crc32(frame.subarray(HEADER_BYTES)));
   return frame;
@@ -21,8 +22,6 @@ export type FrameError = "oversized" | "checksum";
  * Splits a stream into frames. Allocates memory only for received bytes, not for announced ones.
  */
 export class FrameReader {
-  readonly #onBody: (body: Uint8Array) => boolean;
-  #maxBytes: number;
   /** The start of an incomplete frame. */
   #partial = new Uint8Array(0);
   #partialBytes = 0;
@@ -31,14 +30,11 @@ export class FrameReader {
    * `onBody` receives each body, which is valid only during the call. If it returns false, reading
    * stops.
    */
-  constructor(maxBytes: number, onBody: (body: Uint8Array) => boolean) {
-    this.#maxBytes = maxBytes;
-    this.#onBody = onBody;
-  }
+  constructor(private maxBytes: number, private readonly onBody: (body: Uint8Array) => boolean) {}
 
   /** Applies from the next frame on. */
   setMaxBytes(maxBytes: number): void {
-    this.#maxBytes = maxBytes;
+    this.maxBytes = maxBytes;
   }
 
   /** Processes the next chunk of the stream. Must not be called again after an error. */
@@ -47,7 +43,7 @@ export class FrameReader {
     while (at < chunk.length) {
       if (this.#partialBytes === 0) {
         const size = frameSize(chunk, at);
-        if (size - HEADER_BYTES > this.#maxBytes) return "oversized";
+        if (size - HEADER_BYTES > this.maxBytes) return "oversized";
         if (at + size <= chunk.length) {
           const outcome = this.#deliver(chunk.subarray(at, at + size));
           if (outcome !== "continue") return errorOf(outcome);
@@ -73,7 +69,7 @@ export class FrameReader {
     this.#partialBytes += taken;
     if (this.#partialBytes < HEADER_BYTES) return taken;
     const size = frameSize(this.#partial, 0);
-    if (size - HEADER_BYTES > this.#maxBytes) return "oversized";
+    if (size - HEADER_BYTES > this.maxBytes) return "oversized";
     if (this.#partialBytes < size) return taken;
     const frame = this.#partial.subarray(0, size);
     this.#partial = new Uint8Array(0);
@@ -92,8 +88,8 @@ export class FrameReader {
 
   #deliver(frame: Uint8Array): "continue" | StopReason {
     const body = frame.subarray(HEADER_BYTES);
-    if (viewOf(frame).getUint32(4) !== crc32(body)) return "checksum";
-    return this.#onBody(body) ? "continue" : "stopped";
+    if (dataViewOf(frame).getUint32(4) !== crc32(body)) return "checksum";
+    return this.onBody(body) ? "continue" : "stopped";
   }
 }
 
@@ -106,9 +102,5 @@ function errorOf(reason: StopReason): FrameError | undefined {
 /** Size of the frame at `at` including its header, or of the header alone if it is incomplete. */
 function frameSize(bytes: Uint8Array, at: number): number {
   if (bytes.length - at < HEADER_BYTES) return HEADER_BYTES;
-  return HEADER_BYTES + viewOf(bytes).getUint32(at);
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return HEADER_BYTES + dataViewOf(bytes).getUint32(at);
 }

@@ -1,20 +1,19 @@
-import type { Cancel, Clock, NodeId, Rng, Timers, TransportLimits } from "../../../base/mod.ts";
+import type { Cancel, NodeId, Rng, Timers, Timing, TransportLimits } from "../../../base/mod.ts";
 import type { LocalNode } from "../admission.ts";
 import type { Refusal } from "../frames/frame.ts";
 import type { FrameCodec } from "../frames/frame_codec.ts";
-import type { TransportLog, TransportMetrics } from "./observer.ts";
+import type { TransportMetrics } from "./observer.ts";
 import type { Socket, Sockets } from "./sockets.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
 /** Dependencies shared by all connections of a port. */
-export type PortContext = {
+export type PortContext = Timing & {
   readonly localNode: LocalNode;
   readonly codec: FrameCodec;
   readonly sockets: Sockets;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly rng: Rng;
   readonly limits: TransportLimits;
-  readonly log: TransportLog;
+  readonly log: BasicLogger;
   readonly metrics: TransportMetrics;
   /** Member `by` refused a connection from this node. */
   readonly onRefused: (by: NodeId, refusal: Refusal) => void;
@@ -44,17 +43,14 @@ export class SocketTracker {
 
 /** A timer that can be set again. */
 export class ResettableTimer {
-  readonly #timers: Timers;
   #cancel: Cancel = () => {};
 
-  constructor(timers: Timers) {
-    this.#timers = timers;
-  }
+  constructor(private readonly timers: Timers) {}
 
   /** Replaces the previous timer. */
   set(delay: number, work: () => void): void {
     this.#cancel();
-    this.#cancel = this.#timers.after(delay, work);
+    this.#cancel = this.timers.after(delay, work);
   }
 
   clear(): void {

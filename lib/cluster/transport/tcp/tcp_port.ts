@@ -1,10 +1,9 @@
 import {
-  type Clock,
   ConveyorError,
   type Incarnation,
   type NodeId,
   type Rng,
-  type Timers,
+  type Timing,
   TRANSPORT_LIMITS,
   type TransportLimits,
 } from "../../../base/mod.ts";
@@ -13,7 +12,7 @@ import type { Cluster } from "../admission.ts";
 import type { Refusal } from "../frames/frame.ts";
 import { loadFrameCodec } from "../frames/frame_codec.ts";
 import { answerIntroduction, type IntroductionHandler } from "../introduction.ts";
-import type { TransportLog, TransportMetrics } from "./observer.ts";
+import type { TransportMetrics } from "./observer.ts";
 import type { ClusterTransport, Introduction, RaftPort, TransportHandler } from "../transport.ts";
 import { type PortContext, SocketTracker } from "./context.ts";
 import { PendingHandshakes } from "./handshakes.ts";
@@ -26,20 +25,20 @@ import {
   type Sockets,
 } from "./sockets.ts";
 import { TcpTransport } from "./tcp_transport.ts";
+import type { BasicLogger } from "../../../base/telemetry/mod.ts";
 
-export type RaftPortOptions = {
+export type RaftPortOptions = Timing & {
   /** `host:port` to listen on; port 0 selects a free port. */
   readonly listen: string;
   /** `host:port` that other nodes use, if it differs from `listen`. */
   readonly advertise?: string | undefined;
   readonly nodeId: NodeId;
   readonly incarnation: Incarnation;
-  readonly clock: Clock;
-  readonly timers: Timers;
   /** For the jitter of the reconnect backoff. */
   readonly rng: Rng;
   /** Must limit the rate of repeated messages, because any client can trigger them. */
-  readonly log: TransportLog;
+  /** Clients can trigger any number of log messages, so the logger must limit the rate. */
+  readonly log: BasicLogger;
   readonly metrics?: TransportMetrics;
   /** Member `by` refused a connection from this node. Called for every attempt. */
   readonly onRefused?: (by: NodeId, refusal: Refusal) => void;
@@ -72,7 +71,6 @@ export async function openRaftPort(options: RaftPortOptions): Promise<RaftPort> 
 }
 
 class TcpRaftPort implements RaftPort {
-  readonly #context: PortContext;
   readonly #openSockets = new SocketTracker();
   readonly #handshakes: PendingHandshakes;
   readonly #stopping = new AbortController();
@@ -81,8 +79,7 @@ class TcpRaftPort implements RaftPort {
   #transport: TcpTransport | undefined;
   #introductionHandler: IntroductionHandler | undefined;
 
-  constructor(context: PortContext) {
-    this.#context = context;
+  constructor(private readonly context: PortContext) {
     this.#handshakes = new PendingHandshakes({
       onIntroduction: (other) =>
         answerIntroduction(
@@ -97,13 +94,13 @@ class TcpRaftPort implements RaftPort {
 
   async listen(address: string, advertise: string | undefined, share?: PortShare): Promise<void> {
     const { host, port } = parseAddress(address);
-    this.#listener = await this.#context.sockets.listen(
+    this.#listener = await this.context.sockets.listen(
       { host, port },
       (socket) => {
         this.#openSockets.add(socket);
         this.#handshakes.accept(socket);
       },
-      (error) => this.#context.log.warn("cannot accept a connection", { reason: error.message }),
+      (error) => this.context.log.warn("cannot accept a connection", { reason: error.message }),
       share,
     );
     this.#address = advertise ?? formatAddress({ host, port: this.#listener.port });
@@ -120,7 +117,7 @@ class TcpRaftPort implements RaftPort {
   ): Promise<Introduction> {
     const stopping = this.#stopping.signal;
     const anySignal = signal === undefined ? stopping : AbortSignal.any([signal, stopping]);
-    return sendIntroduction(address, own, anySignal, this.#context, this.#openSockets);
+    return sendIntroduction(address, own, anySignal, this.context, this.#openSockets);
   }
 
   onIntroduction(handler: IntroductionHandler): void {
@@ -134,7 +131,7 @@ class TcpRaftPort implements RaftPort {
         "this node has already joined a cluster, or is stopping",
       );
     }
-    const transport = new TcpTransport(cluster, handler, this.#context, this.#address, () => {
+    const transport = new TcpTransport(cluster, handler, this.context, this.#address, () => {
       this.#transport = undefined;
     });
     this.#transport = transport;
