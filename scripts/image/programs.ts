@@ -1,6 +1,6 @@
 /** A binary for an image, with its shared libraries. */
 import { existsSync } from "node:fs";
-import { join } from "@std/path";
+import { basename, join } from "@std/path";
 import { NOTICES_FILE } from "../../lib/base/mod.ts";
 import { BUNDLE } from "../compile/bundle.ts";
 import { runTool } from "../compile/run_tool.ts";
@@ -38,6 +38,18 @@ export function librariesOf(ldd: string): string[] {
   return lines.flatMap((line) => /(\/\S+) \(0x[0-9a-f]+\)$/.exec(line)?.[1] ?? []);
 }
 
+/**
+ * Finds the libraries as the loader does in the image, which has no `ld.so.cache` and no
+ * `LD_LIBRARY_PATH`. `ldd` follows both, for example to the libgcc of a compiler in `/opt`.
+ */
+async function findSystemLibraries(executable: string): Promise<string[]> {
+  const loader = librariesOf(await runTool(".", "ldd", [executable]))
+    .find((path) => basename(path).startsWith("ld-"));
+  if (loader === undefined) throw new Error(`${executable}: ldd lists no loader`);
+  const list = [loader, "--inhibit-cache", "--list", executable];
+  return librariesOf(await runTool(".", "env", ["-u", "LD_LIBRARY_PATH", ...list]));
+}
+
 export async function readNativeProgram(binary: string): Promise<ImageProgram> {
   return {
     binary,
@@ -48,7 +60,7 @@ export async function readNativeProgram(binary: string): Promise<ImageProgram> {
       libgcc: "/usr/share/doc/libgcc-s1/copyright",
     },
     async findLibraries(executable: string): Promise<Map<string, string>> {
-      const paths = librariesOf(await runTool(".", "ldd", [executable]));
+      const paths = await findSystemLibraries(executable);
       // The binary contains the absolute path of the loader, so paths must not change.
       return new Map(paths.map((path) => [path, path]));
     },
