@@ -29,7 +29,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: npx -y deno@2.9.6 task test
 
   simulate:
@@ -43,7 +43,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - name: Run seeds that no earlier run has had
         env:
           FLAGS: ${{ matrix.flags }}
@@ -58,7 +58,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: PROPERTY_SEED="$GITHUB_RUN_NUMBER" npx -y deno@2.9.6 task test lib/ scripts/
 
   audit:
@@ -68,5 +68,5 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: npx -y deno@2.9.6 audit

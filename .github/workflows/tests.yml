@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: ${{ inputs.timeout-minutes }}
     # Tests of faults need root, network namespaces, mounts and control groups.
     container:
-      image: node:22-bookworm
+      image: python:3.15-bookworm
       options: --init --privileged --cgroupns=host --sysctl net.ipv6.conf.all.disable_ipv6=0
     env:
       FAIL_ON_SKIP: "1"
@@ -36,4 +36,19 @@ jobs:
         with:
           go-version-file: config/templates/go/go.mod
           cache: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Install Maven
+        env:
+          VERSION: 3.10.3
+        run: |
+          curl -fsSL -o /tmp/maven.tar.gz \
+            "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$VERSION/apache-maven-$VERSION-bin.tar.gz"
+          tar xzf /tmp/maven.tar.gz -C /opt
+          echo "/opt/apache-maven-$VERSION/bin" >> "$GITHUB_PATH"
       - run: ${{ inputs.command }}

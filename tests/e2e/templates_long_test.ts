@@ -30,7 +30,14 @@ Deno.test("the Go templates pass gofmt", async () => {
 Deno.test("the Python templates pass ruff and mypy", () =>
   withTempDir(async (cache) => {
     await needs("python-checks");
-    await check("python", toolPath("python-checks/bin/ruff"), "check", "--no-cache", ".");
+    await check(
+      "python",
+      toolPath("python-checks/bin/ruff"),
+      "check",
+      "--no-cache",
+      "--target-version=py315",
+      ".",
+    );
     const flags = ["--disallow-untyped-defs", "--ignore-missing-imports", `--cache-dir=${cache}`];
     await check("python", toolPath("python-checks/bin/mypy"), ...flags, "conveyor");
   }));

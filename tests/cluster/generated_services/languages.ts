@@ -121,7 +121,7 @@ export const TOOLCHAINS: Readonly<Record<Language, Toolchain>> = {
       source: [["sleep(500)", "sleep(10)"]],
       transform: [
         insertBefore(
-          "    order.addProperty",
+          "  order.addProperty",
           `switch (order.get("id").getAsInt()) {
             case 55: throw new IllegalStateException("bad order");
             case -1: return null;
@@ -133,7 +133,7 @@ export const TOOLCHAINS: Readonly<Record<Language, Toolchain>> = {
       sink: [
         ["throws IOException", "throws Exception"],
         insertBefore(
-          "    for (JsonObject",
+          "  for (JsonObject",
           `Thread.sleep(100);
           for (JsonObject order : orders) {
             if (order.get("id").getAsInt() == 77) throw new IllegalStateException("bad order");

@@ -10,7 +10,7 @@ async function check(tool: string, ...args: string[]): Promise<void> {
 }
 
 Deno.test("the Python of the applications passes ruff", () =>
-  check("ruff", "check", "--no-cache", "."));
+  check("ruff", "check", "--no-cache", "--target-version=py315", "."));
 
 Deno.test("the Python of the applications passes mypy", () =>
   withTempDir(async (cache) => {

@@ -7,7 +7,13 @@ Deno.test("a gRPC client that dials dns:// follows an instance that is replaced"
 
 Deno.test("the gRPC client passes ruff and mypy", async () => {
   await needs("python-checks");
-  await run(toolPath("python-checks/bin/ruff"), "check", "--no-cache", CLIENT);
+  await run(
+    toolPath("python-checks/bin/ruff"),
+    "check",
+    "--no-cache",
+    "--target-version=py315",
+    CLIENT,
+  );
   const flags = ["--strict", "--ignore-missing-imports", "--cache-dir=/dev/null"];
   await run(toolPath("python-checks/bin/mypy"), ...flags, CLIENT);
 });

@@ -4,7 +4,7 @@ import { join } from "@std/path";
 import manifest from "../../../deno.json" with { type: "json" };
 import { ROOT } from "../../../scripts/program.ts";
 import { WAGTAIL_RELEASES } from "../../e2e/applications/upgrades/releases.ts";
-import { succeeds } from "../commands.ts";
+import { run, succeeds } from "../commands.ts";
 import { OLDEST_DENO } from "../deno_versions.ts";
 import { MemoryCgroup } from "../memory_cgroup.ts";
 import { findProgram } from "../postgres/programs.ts";
@@ -26,7 +26,7 @@ export type Need = {
 export const INSTALLED_FILE = ".installed";
 
 const APICURIO = "io.apicurio:apicurio-registry-app:2.3.1.Final:tar.gz:all";
-const JAVA = ["default-jre-headless", "maven"];
+const NEW_VENV = "python3.15 -m venv .";
 const KAFKA_PROJECT = Deno.readTextFileSync(join(ROOT, "tests/support/kafka/pom.xml"));
 const APPLICATIONS = Deno.readTextFileSync(join(ROOT, "tests/e2e/applications/requirements.txt"));
 const GRPC_PACKAGES = [manifest.imports["@grpc/grpc-js"], manifest.imports["@grpc/proto-loader"]]
@@ -53,6 +53,13 @@ micromamba install -y -q -p "$PWD" --override-channels -c conda-forge ${packages
 
 function hasPrograms(...names: readonly string[]): Need["isMet"] {
   return async () => (await Promise.all(names.map(findProgram))).every(Boolean);
+}
+
+/** Compares the first version that the command prints. */
+async function hasVersion(oldest: string, program: string, flag: string): Promise<boolean> {
+  const output = await run(program, flag).catch(() => "");
+  const version = /\d+(\.\d+)*/.exec(output)?.[0] ?? "0";
+  return version.localeCompare(oldest, "en", { numeric: true }) >= 0;
 }
 
 async function canLimitMemory(): Promise<boolean> {
@@ -109,7 +116,6 @@ cp -r usr/lib/*/libmariadb3/plugin client-plugins`,
   },
   kafka: {
     description: "Kafka",
-    debian: JAVA,
     ...downloaded(
       "kafka",
       `cat > pom.xml <<'END'
@@ -119,7 +125,6 @@ mvn -q dependency:copy-dependencies -DoutputDirectory=.`,
   },
   apicurio: {
     description: "Apicurio, a schema registry",
-    debian: JAVA,
     ...downloaded(
       "apicurio",
       `mvn -q dependency:copy -Dartifact=${APICURIO} -DoutputDirectory="$PWD"
@@ -181,10 +186,9 @@ dpkg -x clickhouse-server_*.deb .`,
   applications: {
     description: "Python with Wagtail and Procrastinate",
     isForRelease: true,
-    debian: ["python3-venv"],
     ...downloaded(
       "applications",
-      `python3 -m venv .
+      `${NEW_VENV}
 cat > requirements.txt <<'END'
 ${APPLICATIONS}END
 bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
@@ -197,7 +201,8 @@ bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
     ...downloaded(
       "wagtail-releases",
       [
-        "python3 -m venv .",
+        // The old releases of Django import modules that Python 3.15 lacks, so they run on Debian's.
+        "/usr/bin/python3 -m venv .",
         "bin/pip install --quiet --only-binary=:all: psycopg2-binary pymysql duckdb pytz",
         ...WAGTAIL_RELEASES.map(([wagtail, django]) =>
           `bin/pip install --quiet --no-compile --target ${wagtail} wagtail==${wagtail} Django==${django}`
@@ -227,34 +232,31 @@ bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
   },
   "python-checks": {
     description: "ruff and mypy",
-    debian: ["python3-venv"],
     ...downloaded(
       "python-checks",
-      `python3 -m venv .
-bin/pip install --quiet --only-binary=:all: ruff==0.17.8 mypy==2.5.0`,
+      `${NEW_VENV}
+bin/pip install --quiet --only-binary=:all: ruff==0.17.9 mypy==2.5.0`,
     ),
   },
   "python-grpc": {
     description: "Python with gRPC",
-    debian: ["python3-venv"],
     ...downloaded(
       "python-grpc",
-      `python3 -m venv .
+      `${NEW_VENV}
 bin/pip install --quiet --only-binary=:all: grpcio grpcio-tools grpcio-reflection`,
     ),
   },
   "python-project": {
     description: "Python with only the packages of a new project",
-    debian: ["python3-venv"],
     ...downloaded(
       "python-project",
-      `python3 -m venv .
+      `${NEW_VENV}
 bin/pip install --quiet --only-binary=:all: grpcio protobuf`,
     ),
   },
   go: {
-    description: "Go 1.25 or newer, from go.dev",
-    isMet: hasPrograms("go", "gofmt"),
+    description: "Go 1.27 or newer, from go.dev",
+    isMet: async () => await hasPrograms("gofmt")() && await hasVersion("1.27", "go", "version"),
   },
   "go-plugins": {
     description: "the plugins of protoc for Go",
@@ -267,10 +269,10 @@ go install google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2`,
     ),
   },
   java: {
-    description: "a JDK and Maven",
+    description: "JDK 25 and Maven 3.10, or newer",
     isForRelease: true,
-    debian: ["default-jdk-headless", "maven"],
-    isMet: hasPrograms("javac", "mvn"),
+    isMet: async () =>
+      await hasVersion("25", "javac", "--version") && await hasVersion("3.10", "mvn", "--version"),
   },
   dotnet: {
     description: "the SDK of .NET",

@@ -91,7 +91,7 @@ func connect() (*router, error) {
 	reconnect := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: callTimeout}
 	reconnect.Backoff.MaxDelay = 2 * time.Second
 	r := &router{current: newTurn(0)}
-	for _, address := range strings.Split(cmp.Or(os.Getenv("CONVEYOR_SERVER"), "127.0.0.1:50051"), ",") {
+	for address := range strings.SplitSeq(cmp.Or(os.Getenv("CONVEYOR_SERVER"), "127.0.0.1:50051"), ",") {
 		node, err := grpc.NewClient(
 			strings.TrimSpace(address),
 			grpc.WithTransportCredentials(security),

@@ -92,7 +92,7 @@ func checkServiceID(ctx context.Context, own string) error {
 	if asked == "" {
 		return nil
 	}
-	for _, encoded := range strings.Split(asked, ",") {
+	for encoded := range strings.SplitSeq(asked, ",") {
 		if id, _ := url.PathUnescape(encoded); id == own {
 			return nil
 		}

@@ -12,7 +12,7 @@ BATCH_BYTES = 1 << 20
 MAX_PAYLOAD_BYTES = (8 << 20) - 1024
 STOP_POLL_SECONDS = 0.2
 
-Read = Callable[[int], Iterable[Any]]
+type Read = Callable[[int], Iterable[Any]]
 
 
 class PendingBatch:

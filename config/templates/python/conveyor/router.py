@@ -74,7 +74,7 @@ class Router:
             self.skip(turn)
             raise
 
-    def stream(self, method: str, requests: Iterator[Any]) -> Generator[Any, None, None]:
+    def stream(self, method: str, requests: Iterator[Any]) -> Generator[Any]:
         with self.lock:
             turn = self.turn
             call = self.prepare(turn, "stream_stream", method)

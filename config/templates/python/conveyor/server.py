@@ -13,7 +13,7 @@ import grpc
 from .messages import find_types
 from .tls import read_tls_files
 
-Handler = Callable[[Any, grpc.ServicerContext], Any]
+type Handler = Callable[[Any, grpc.ServicerContext], Any]
 
 OPTIONS = [
     # By default, two processes could share a port, and each get calls for the other.

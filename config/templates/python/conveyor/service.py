@@ -13,7 +13,7 @@ from .server import Handler, serve
 
 STOP_SECONDS = 20
 
-Work = Callable[[Router, threading.Event], None]
+type Work = Callable[[Router, threading.Event], None]
 
 
 def run_service(name: str, kind: str, handlers: dict[str, Handler], work: Work | None = None) -> None:

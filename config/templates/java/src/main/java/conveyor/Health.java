@@ -22,7 +22,7 @@ final class Health {
         .addMethod(method("Check", MethodType.UNARY), ServerCalls.asyncUnaryCall(Health::check))
         .addMethod(
             method("Watch", MethodType.SERVER_STREAMING),
-            ServerCalls.asyncServerStreamingCall((request, reply) -> watch(reply, stop)))
+            ServerCalls.asyncServerStreamingCall((_, reply) -> watch(reply, stop)))
         .build();
   }
 
