@@ -90,7 +90,7 @@ export async function bundleInto(root: string, folder: string): Promise<string |
     const code = await Deno.readTextFile(path);
     await Deno.writeTextFile(
       path,
-      PREFACE + hideImports(code).replace(KAFKA_MODULE, "./kafka.wasm"),
+      PREFACE + removeKafkaCache(hideImports(code)).replace(KAFKA_MODULE, "./kafka.wasm"),
     );
   }
   const beside = (path: string): string => join(folder, basename(path));
@@ -105,6 +105,14 @@ export async function bundleInto(root: string, folder: string): Promise<string |
 /** With an empty cache, Deno parses every chunk that an `import()` names, before it runs any. */
 function hideImports(code: string): string {
   return code.replaceAll(/\bimport\(("\.\/[^"]+\.js")\)/g, "import(String($1))");
+}
+
+/**
+ * The Kafka client loads a cache for the hashes of keys with `createRequire`, which the bundler does
+ * not follow. Its partitioners do not use the cache, so an empty one takes its place.
+ */
+function removeKafkaCache(code: string): string {
+  return code.replace(/[\w$]+\("mnemonist\/lru-cache\.js"\)/, "class{get(){}set(){}}");
 }
 
 /** Writes what `version` prints. */

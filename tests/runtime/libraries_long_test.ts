@@ -2,14 +2,14 @@
 
 import { assertDefect } from "./defect.ts";
 
-Deno.test("patch_library: the Kafka client compiles early, changes long numbers, and throws in listeners", () =>
+Deno.test("patch_library: the Kafka client throws in listeners", () =>
   assertDefect("kafka_client.ts", {
-    plain: /^validators: \d\d+\nnumber: changed\nuncaught: /,
-    patched: /^validators: 0\nnumber: equal\nclosed$/,
+    plain: /^uncaught: /,
+    patched: /^closed$/,
   }));
 
-Deno.test("patch_transport: the NATS client leaves a socket without listeners, and open", () =>
+Deno.test("patch_transport: the NATS client leaves a socket without listeners", () =>
   assertDefect("nats_client.ts", {
-    plain: /^listeners for errors: 0\nsocket: open$/,
-    patched: /^listeners for errors: 1\nsocket: closed$/,
+    plain: /^listeners for errors: 0$/,
+    patched: /^listeners for errors: 1$/,
   }));

@@ -9,24 +9,23 @@ const PRODUCE = 0;
 /** From this version on, lengths are varints and structures end with tagged fields. */
 const FIRST_FLEXIBLE_VERSION = 9;
 
-export function createBatchProducer(
+export async function createBatchProducer(
   kafka: typeof Kafka,
   options: ConstructorParameters<typeof Kafka.Producer>[0],
-): Kafka.Producer {
+): Promise<Kafka.Producer> {
+  const codecs = await import("@platformatic/kafka/apis");
   const producer = new kafka.Producer(options) as Kafka.Producer;
   const getApi = producer[kafka.kGetApi].bind(producer);
   producer[kafka.kGetApi] = (name, callback) =>
     getApi(name, (error, api) => {
       const isReplaced = name === "Produce" && !error && api !== undefined;
-      callback(error, (isReplaced ? produceApi(kafka, api.version) : api) as never);
+      callback(error, (isReplaced ? produceApi(kafka, codecs, api.version) : api) as never);
     });
   return producer;
 }
 
-function produceApi(kafka: typeof Kafka, version: number): unknown {
-  const { parseResponse } = (kafka as unknown as Record<string, ProduceApi>)[
-    `produceV${version}`
-  ] as ProduceApi;
+function produceApi(kafka: typeof Kafka, codecs: object, version: number): unknown {
+  const { parseResponse } = Reflect.get(codecs, `produceV${version}`) as ProduceApi;
   const isFlexible = version >= FIRST_FLEXIBLE_VERSION;
   const createRequest = (acks: number, timeoutMs: number, batches: Batch[]): Kafka.Writer => {
     const writeBatch = (writer: Kafka.Writer, { partition, value }: Batch): void =>

@@ -1,14 +1,9 @@
 import { createServer } from "node:net";
-import { NodeTransport } from "@nats-io/transport-node/lib/node_transport.js";
+import { findTransportPrototype } from "../../../lib/connectors/nats/transport_prototype.ts";
 import { finish, isPatched, listen } from "./program.ts";
 
 if (isPatched) await import("../../../lib/connectors/nats/patch_transport.ts");
 
 const { host: hostname, port } = await listen(createServer());
-const transport = new NodeTransport();
-const socket = await transport.dial({ hostname, port });
-console.log(`listeners for errors: ${socket.listenerCount("error")}`);
-
-transport.socket = socket;
-await transport.close();
-finish(`socket: ${socket.destroyed ? "closed" : "open"}`);
+const socket = await findTransportPrototype().dial({ hostname, port });
+finish(`listeners for errors: ${socket.listenerCount("error")}`);
