@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OldestKeys } from "./oldest_keys.ts";
 
-Deno.test("take returns the oldest key while others are added and deleted", () => {
+Deno.test("take returns the oldest key while others are added and deleted", async () => {
   const command = fc.oneof(
     fc.record({ type: fc.constant("add" as const), key: fc.nat(20) }),
     fc.record({ type: fc.constant("delete" as const), key: fc.nat(20) }),
     fc.record({ type: fc.constant("take" as const), key: fc.constant(0) }),
   );
-  fc.assert(fc.property(fc.array(command, { maxLength: 200 }), (commands) => {
+  await fc.assert(fc.property(fc.array(command, { maxLength: 200 }), (commands) => {
     const keys = new Set<number>();
     const oldest = new OldestKeys(keys);
     for (const { type, key } of commands) {

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Queue } from "./queue.ts";
 
-Deno.test("a queue behaves like an array", () => {
+Deno.test("a queue behaves like an array", async () => {
   const step = fc.oneof(
     fc.record({ type: fc.constantFrom("push" as const, "unshift" as const), count: fc.nat(1_500) }),
     fc.record({ type: fc.constant("clear" as const), count: fc.constant(0) }),
   );
-  fc.assert(fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
     const queue = new Queue<number>();
     const model: number[] = [];
     for (const { type, count } of steps) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { pipelineOf } from "../../tests/support/pipelines.ts";
 import { VirtualTime } from "../../tests/support/virtual_time.ts";
 import { ConveyorError, nodeId } from "../base/mod.ts";
@@ -216,7 +216,7 @@ class LedgerRun {
 
 Deno.test("a ledger adds up in every interleaving of pushes, deliveries, failures and crashes", async () => {
   const steps = fc.array(step, { minLength: 5, maxLength: 40 });
-  const property = fc.asyncProperty(steps, async (steps) => {
+  const property = fc.property(steps, async (steps) => {
     const run = await LedgerRun.start();
     for (const step of steps) await run.run(step);
     await run.finish();

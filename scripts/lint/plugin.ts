@@ -1,4 +1,4 @@
-// Rules of `deno lint` against two ways of packing lines. older_files.json has the number of
+// The project's rules of `deno lint`. For the two against packed lines, older_files.json has the number of
 // occurrences in files that are older than the rules; such a file may keep them, but gets no more.
 
 import OLDER_FILES from "./older_files.json" with { type: "json" };
@@ -6,6 +6,8 @@ import OLDER_FILES from "./older_files.json" with { type: "json" };
 type Allowances = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 const ROOT = `${import.meta.dirname}`.replace(/scripts.lint$/, "");
+
+const PROPERTY_CHECKS = ["fc.assert", "assertProperty"];
 
 export function createPlugin(allowances: Allowances): Deno.lint.Plugin {
   return {
@@ -22,6 +24,15 @@ export function createPlugin(allowances: Allowances): Deno.lint.Plugin {
             "Program:exit": () => report(context, found, message, allowances["no-spread-literal"]),
           };
         },
+      },
+      "await-property": {
+        create: (context) => ({
+          "ExpressionStatement > CallExpression"(node: Deno.lint.CallExpression): void {
+            if (!PROPERTY_CHECKS.includes(context.sourceCode.getText(node.callee))) return;
+            const message = "the test ends before its property is checked; await this call";
+            context.report({ node, message });
+          },
+        }),
       },
       "no-paired-declaration": {
         create(context) {

@@ -24,3 +24,10 @@ Deno.test("an older file keeps what it has, and gets no more", () => {
   assert.deepEqual(rulesOf("const [a, b] = [1, 2];", allowances), []);
   assert.equal(rulesOf("const [a, b] = [1, 2]; const [c, d] = [3, 4];", allowances).length, 2);
 });
+
+Deno.test("a property must be awaited or returned", () => {
+  for (const call of ["fc.assert(a);", "assertProperty(a);"]) {
+    assert.deepEqual(rulesOf(call), ["conveyor/await-property"], call);
+    assert.deepEqual(rulesOf(`await ${call} const b = () => ${call}`), [], call);
+  }
+});

@@ -7,7 +7,7 @@
 import "../../lib/base/runtime/patch_http2.ts";
 import { parseArgs } from "@std/cli";
 import { resolve, toFileUrl } from "@std/path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findUnmetNeed } from "../../tests/support/needs/unmet_need.ts";
 import { appendEvent, readResults, type TestId } from "./events.ts";
 

@@ -1,7 +1,7 @@
 // Unexpected connections to the Raft port are closed and counted. Members are not affected.
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nodeId, TRANSPORT_LIMITS, type TransportLimits } from "../../lib/base/mod.ts";
 import type { Incarnation } from "../../lib/base/mod.ts";
 import type { RejectReason } from "../../lib/cluster/transport/mod.ts";
@@ -100,7 +100,11 @@ for (const [what, bytes, reason] of INVALID_HELLOS) {
 
 Deno.test("connections with random bytes are closed", async () => {
   await withCluster(async (one) => {
-    for (const garbage of fc.sample(fc.uint8Array({ minLength: 16, maxLength: 9_000 }), 60)) {
+    for (
+      const garbage of await fc.sample(fc.uint8Array({ minLength: 16, maxLength: 9_000 }), {
+        numRuns: 60,
+      })
+    ) {
       const raw = await RawPeer.dial(one.port.address);
       await raw.write(garbage);
       await raw.closed();

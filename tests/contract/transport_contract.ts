@@ -1,7 +1,7 @@
 // The contract of transports.
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type ClusterId,
   ConveyorError,
@@ -71,7 +71,7 @@ function testMessages(test: Test): void {
 
   test("every type of message arrives unchanged", async (lab) => {
     const [one, two] = await pair(lab);
-    const messages = fc.sample(anyMessage, { numRuns: 300, seed: 1 });
+    const messages = await fc.sample(anyMessage, { numRuns: 300, seed: 1 });
     for (const message of messages) one.transport.send(two.id, message);
     const received = await two.received.until((all) => all.length === messages.length);
     assert.deepEqual(received.map(({ message }) => message), messages);
@@ -507,7 +507,7 @@ function testIntroductions(test: Test): void {
   test("introductions arrive unchanged", async (lab) => {
     const one = await lab.node({ id: 1 });
     const two = await lab.node({ id: 2 });
-    for (const given of fc.sample(anyIntroduction, { numRuns: 30, seed: 1 })) {
+    for (const given of await fc.sample(anyIntroduction, { numRuns: 30, seed: 1 })) {
       two.port.onIntroduction((other) => {
         assert.deepEqual(other, given);
         return other;

@@ -5,7 +5,7 @@
 import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nodeId } from "../../lib/base/mod.ts";
 import { encodeBackup } from "../../lib/cluster/backup/mod.ts";
 import { encodeDeadLetterInfo } from "../../lib/engine/store/dead_letter_info.ts";
@@ -290,9 +290,10 @@ const NEWER_FIELDS: readonly Command[] = [
 ];
 
 /** Up to three small commands of each type. */
-function sampleCommands(): Samples["commands"] {
+async function sampleCommands(): Promise<Samples["commands"]> {
   const commands: Record<string, string[]> = {};
-  for (const sample of [...fc.sample(command, { numRuns: 20_000, seed: 1 }), ...OTHER_COMMANDS]) {
+  const generated = await fc.sample(command, { numRuns: 20_000, seed: 1 });
+  for (const sample of [...generated, ...OTHER_COMMANDS]) {
     const encoded = base64(encodeCommand({ at: 1_000, command: sample }));
     const known = commands[sample.type] ??= [];
     if (known.length < 3 && encoded.length < 1_500) known.push(encoded);
@@ -304,10 +305,12 @@ function sampleCommands(): Samples["commands"] {
 }
 
 /** Small snapshots that together have every kind of record that the histories lead to. */
-function sampleSnapshots(): string[] {
+async function sampleSnapshots(): Promise<string[]> {
   const kinds = new Set<string>();
-  const histories = [commandHistory, sidecarHistory, sourceHistory, noticeHistory]
-    .flatMap((history) => fc.sample(history, { numRuns: 300, seed: 1 }));
+  const histories: (readonly Command[])[] = [];
+  for (const history of [commandHistory, sidecarHistory, sourceHistory, noticeHistory]) {
+    histories.push(...await fc.sample(history, { numRuns: 300, seed: 1 }));
+  }
   histories.push([{ type: "raise_feature_version", version: FEATURE_VERSION }], RETENTION_HISTORY);
   histories.push(WORKER_HISTORY, PAUSE_HISTORY);
   return histories.flatMap((history) => {
@@ -334,8 +337,8 @@ if (import.meta.main) {
     );
   }
   const samples: Samples = {
-    commands: sampleCommands(),
-    snapshots: sampleSnapshots(),
+    commands: await sampleCommands(),
+    snapshots: await sampleSnapshots(),
     stores: await writeStores(),
   };
   await Deno.writeTextFile(SAMPLES_FILE, `${JSON.stringify(samples, null, 2)}\n`);

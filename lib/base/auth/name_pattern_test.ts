@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { TOKEN_LIMITS } from "../mod.ts";
 import { isNamePattern, matchesPattern } from "./name_pattern.ts";
 
@@ -22,10 +22,10 @@ Deno.test("a star matches any characters, everything else only itself", () => {
   }
 });
 
-Deno.test("patterns match as the regular expressions that they stand for", () => {
+Deno.test("patterns match as the regular expressions that they stand for", async () => {
   const parts = fc.string({ unit: fc.constantFrom("a", "b", "*"), maxLength: 8 });
   const names = fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 10 });
-  fc.assert(fc.property(parts, names, (pattern, name) => {
+  await fc.assert(fc.property(parts, names, (pattern, name) => {
     const expected = new RegExp(`^${pattern.replaceAll("*", ".*")}$`).test(name);
     assert.equal(matchesPattern(pattern, name), expected);
   }));

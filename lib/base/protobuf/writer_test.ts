@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import protobuf from "protobufjs";
 import { ProtobufWriter } from "./writer.ts";
 
 const TAG = (field: number, wireType: number) => field << 3 | wireType;
 
-Deno.test("the writer encodes like protobufjs", () => {
+Deno.test("the writer encodes like protobufjs", async () => {
   const number = fc.oneof(
     fc.maxSafeInteger(),
     fc.constantFrom(0, 1, 127, 128, 2 ** 31, 2 ** 32, 2 ** 49, Number.MAX_SAFE_INTEGER),
     fc.constantFrom(-1, -128, -(2 ** 31), -(2 ** 32), Number.MIN_SAFE_INTEGER),
   );
   const string = fc.string({ unit: "binary", minLength: 1, maxLength: 200, size: "max" });
-  fc.assert(fc.property(fc.array(fc.tuple(number, string)), fc.nat(60), (pairs, field) => {
+  await fc.assert(fc.property(fc.array(fc.tuple(number, string)), fc.nat(60), (pairs, field) => {
     const [ours, theirs] = [new ProtobufWriter(), protobuf.Writer.create()];
     for (const [value, written] of pairs) {
       ours.message(field + 1, () => {

@@ -1,5 +1,5 @@
 /** Generators of unusual but valid input for property tests. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Condition, PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { EFFECTS, nodeId, type Problem, type Timestamp } from "../../base/mod.ts";
 import type { CheckpointContent, OffsetsBySource } from "./checkpoints/commands.ts";
@@ -15,8 +15,8 @@ import type { PartitionEpoch } from "./sources/commands.ts";
 import { ReplicatedState } from "./state.ts";
 
 /** Limits the time for shrinking a failure to 15 seconds. */
-export function assertProperty<T>(property: fc.IProperty<T>, numRuns = 100): void {
-  fc.assert(property, { numRuns, interruptAfterTimeLimit: 15_000 });
+export function assertProperty<T>(property: fc.Property<T>, numRuns = 100): Promise<void> {
+  return fc.assert(property, { numRuns, plugins: [fc.interruptAfterTimeLimit(15_000)] });
 }
 
 const STATUSES: readonly HealthStatus[] = ["healthy", "degraded", "unhealthy"];

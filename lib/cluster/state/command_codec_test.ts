@@ -1,6 +1,6 @@
 import { encode } from "@msgpack/msgpack";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { concatBytes, ConveyorError, FatalError, STATE_LIMITS } from "../../base/mod.ts";
 import { assertProperty, at, command } from "./arbitraries_test.ts";
 import type { CommitOffset } from "./checkpoints/commands.ts";
@@ -27,8 +27,8 @@ function hasCode(code: ConveyorError["code"]): (error: unknown) => boolean {
   return (error) => error instanceof ConveyorError && error.code === code;
 }
 
-Deno.test("every command survives encoding, including the order of maps", () => {
-  assertProperty(fc.property(at, command, (at, command) => {
+Deno.test("every command survives encoding, including the order of maps", async () => {
+  await assertProperty(fc.property(at, command, (at, command) => {
     const bytes = encodeCommand({ at, command });
     const decoded = decodeCommand(bytes);
     assert.deepEqual(decoded, { at, command });
@@ -147,9 +147,9 @@ Deno.test("invalid records are fatal errors", () => {
   assert.throws(() => decodeCommand(badTime), FatalError);
 });
 
-Deno.test("damaged bytes decode to a command or throw FatalError", () => {
+Deno.test("damaged bytes decode to a command or throw FatalError", async () => {
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 4 });
-  assertProperty(fc.property(command, damage, fc.nat(), (command, damage, cut) => {
+  await assertProperty(fc.property(command, damage, fc.nat(), (command, damage, cut) => {
     const bytes = encodeCommand({ at: 1, command });
     for (const [position, byte] of damage) bytes[position % bytes.length] = byte;
     for (const damaged of [bytes, bytes.subarray(0, cut % bytes.length)]) {

@@ -1,13 +1,13 @@
 import { encode } from "@msgpack/msgpack";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ConveyorError } from "../../base/mod.ts";
 import { assertProperty, outcome } from "./arbitraries_test.ts";
 import { isOutcomeOf } from "./command.ts";
 import { decodeOutcome, encodeOutcome } from "./outcome_codec.ts";
 
-Deno.test("every outcome survives encoding", () => {
-  assertProperty(fc.property(outcome, (outcome) => {
+Deno.test("every outcome survives encoding", async () => {
+  await assertProperty(fc.property(outcome, (outcome) => {
     assert.deepEqual(decodeOutcome(encodeOutcome(outcome)), outcome);
   }));
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FatalError, type Timestamp } from "../../base/mod.ts";
 import { assertProperty, commandHistory } from "./arbitraries_test.ts";
 import type { PartitionWatermark } from "./checkpoints/commands.ts";
@@ -61,8 +61,8 @@ Deno.test("later commands do not affect a frozen state", () => {
   assert.deepEqual([...encodeSnapshot(frozen, 1_000)], before);
 });
 
-Deno.test("replicas that apply the same log have the same state", () => {
-  assertProperty(fc.property(commandHistory, (commands) => {
+Deno.test("replicas that apply the same log have the same state", async () => {
+  await assertProperty(fc.property(commandHistory, (commands) => {
     const one = new Replica();
     const other = new ReplicatedState();
     for (const [i, command] of commands.entries()) {
@@ -75,8 +75,8 @@ Deno.test("replicas that apply the same log have the same state", () => {
   }));
 });
 
-Deno.test("a command returns an event if and only if it changes a service", () => {
-  assertProperty(fc.property(commandHistory, (commands) => {
+Deno.test("a command returns an event if and only if it changes a service", async () => {
+  await assertProperty(fc.property(commandHistory, (commands) => {
     const replica = new Replica();
     for (const command of commands) {
       const before = replica.state.freeze().services;
@@ -93,8 +93,8 @@ Deno.test("a command returns an event if and only if it changes a service", () =
   }));
 });
 
-Deno.test("an offset never goes back without a reset", () => {
-  assertProperty(fc.property(commandHistory, (commands) => {
+Deno.test("an offset never goes back without a reset", async () => {
+  await assertProperty(fc.property(commandHistory, (commands) => {
     const replica = new Replica();
     for (const command of commands) {
       if (command.type !== "commit_offset") continue;
@@ -109,8 +109,8 @@ Deno.test("an offset never goes back without a reset", () => {
   }));
 });
 
-Deno.test("the offsets of a group never go back without a reset, and are separate", () => {
-  assertProperty(fc.property(commandHistory, (commands) => {
+Deno.test("the offsets of a group never go back without a reset, and are separate", async () => {
+  await assertProperty(fc.property(commandHistory, (commands) => {
     const replica = new Replica();
     for (const command of commands) {
       if (command.type !== "commit_group_offset") {
@@ -132,8 +132,8 @@ Deno.test("the offsets of a group never go back without a reset, and are separat
   }));
 });
 
-Deno.test("a watermark never goes back, and the global one is the furthest behind", () => {
-  assertProperty(fc.property(commandHistory, (commands) => {
+Deno.test("a watermark never goes back, and the global one is the furthest behind", async () => {
+  await assertProperty(fc.property(commandHistory, (commands) => {
     const replica = new Replica();
     for (const command of commands) {
       if (command.type !== "report_watermark") {
@@ -175,8 +175,8 @@ const FILTERS: readonly ServiceFilter[] = [
   { labels: new Map(), type: "sink", includeUnhealthy: true },
 ];
 
-Deno.test("a watch that starts at any revision leads to the listed services", () => {
-  assertProperty(
+Deno.test("a watch that starts at any revision leads to the listed services", async () => {
+  await assertProperty(
     fc.property(commandHistory, fc.nat(), fc.constantFrom(...FILTERS), (commands, cut, filter) => {
       const replica = new Replica();
       const start = cut % (commands.length + 1);
@@ -202,10 +202,10 @@ function follow(watched: Map<string, Service>, { kind, service }: WatchedEvent):
   else watched.set(service.serviceId, service);
 }
 
-Deno.test("the generated histories cover all interesting cases", () => {
+Deno.test("the generated histories cover all interesting cases", async () => {
   const counts = new Map<string, number>();
   const count = (name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
-  for (const commands of fc.sample(commandHistory, { numRuns: 1_000, seed: 1 })) {
+  for (const commands of await fc.sample(commandHistory, { numRuns: 1_000, seed: 1 })) {
     const replica = new Replica();
     for (const command of commands) {
       const { outcome, event } = replica.apply(command);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Frame, Framer, withoutLength } from "./frames.ts";
 import type { Options } from "./options.ts";
 
@@ -44,9 +44,9 @@ Deno.test("a message that is cut off is an error", () => {
   assert.deepEqual(cut(["a\nb"], "syslog", false), ["a", "!b"]);
 });
 
-Deno.test("the frames do not depend on the chunks", () => {
+Deno.test("the frames do not depend on the chunks", async () => {
   const token = fc.constantFrom(..."190 <>\n\r\0", "3 <", "4 <1>", "12 <13>", "abcd");
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(token, { size: "medium" }),
       fc.constantFrom("syslog", "json", "text"),

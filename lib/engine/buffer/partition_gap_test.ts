@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runOf, store } from "./fixtures_test.ts";
 import { Partition } from "./partition.ts";
 import { STATUS } from "./record_run.ts";
@@ -83,7 +83,7 @@ class TakenOver {
 const numbers = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 3, maxLength: 12 })
   .map((gaps) => gaps.map((_, i) => gaps.slice(0, i + 1).reduce((sum, gap) => sum + gap)));
 
-Deno.test("no record passes one that an earlier owner may still have", () => {
+Deno.test("no record passes one that an earlier owner may still have", async () => {
   const property = fc.property(
     numbers,
     fc.nat(8),
@@ -101,10 +101,10 @@ Deno.test("no record passes one that an earlier owner may still have", () => {
       }
     },
   );
-  fc.assert(property, { numRuns: 2_000, seed: 7 });
+  await fc.assert(property, { numRuns: 2_000, seed: 7 });
 });
 
-Deno.test("while an earlier owner is away, a source that resumes gets all records delivered", () => {
+Deno.test("while an earlier owner is away, a source that resumes gets all records delivered", async () => {
   const property = fc.property(numbers, fc.nat(8), (all, count) => {
     const owner = new TakenOver(all, all.slice(0, count));
     const steps = ["resume", ...all.map(() => "push"), ...all.map(() => "deliver")] as const;
@@ -113,7 +113,7 @@ Deno.test("while an earlier owner is away, a source that resumes gets all record
     assert.deepEqual(owner.delivered, all);
     assert.equal(Number(owner.partition.committedOffset), all.at(-1));
   });
-  fc.assert(property, { numRuns: 200, seed: 7 });
+  await fc.assert(property, { numRuns: 200, seed: 7 });
 });
 
 Deno.test("without that, records behind a possible gap wait until the earlier owner has settled", () => {

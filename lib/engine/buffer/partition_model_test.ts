@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { audienceOf, runOf, store } from "./fixtures_test.ts";
 import { Partition } from "./partition.ts";
 import type { Slice } from "./record_log.ts";
@@ -272,7 +272,7 @@ class Model {
   }
 }
 
-Deno.test("a partition accepts, delivers and commits records like a plain map of them", () => {
+Deno.test("a partition accepts, delivers and commits records like a plain map of them", async () => {
   const property = fc.property(
     fc.constantFrom(1, 2, 3, 15, 17),
     fc.array(step, { minLength: 10, maxLength: 80 }),
@@ -281,5 +281,5 @@ Deno.test("a partition accepts, delivers and commits records like a plain map of
       for (const step of steps) model.run(step);
     },
   );
-  fc.assert(property, { numRuns: 1_000, seed: 7 });
+  await fc.assert(property, { numRuns: 1_000, seed: 7 });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { STATUS } from "../buffer/mod.ts";
 import type { Edge } from "../../../tests/support/pipelines.ts";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
@@ -46,7 +46,7 @@ const DELAYS = fc.array(fc.nat(100), { minLength: 1, maxLength: 12 });
 const BATCH_COUNT = fc.integer({ min: 1, max: 6 });
 
 Deno.test("every stage gets a partition's records in order, also where branches meet", async () => {
-  const property = fc.asyncProperty(DELAYS, BATCH_COUNT, async (delays, batchCount) => {
+  const property = fc.property(DELAYS, BATCH_COUNT, async (delays, batchCount) => {
     const { time, test, services, all, received } = start(delays, batchCount);
     await time.advance(1_000_000);
     const even = all.filter((number) => number % 2 === 0);
@@ -65,7 +65,7 @@ Deno.test("every stage gets a partition's records in order, also where branches 
 });
 
 Deno.test("whenever a stage is removed, the last deliveries are in order and no stage keeps records", async () => {
-  const property = fc.asyncProperty(DELAYS, BATCH_COUNT, fc.nat(600), async (delays, count, at) => {
+  const property = fc.property(DELAYS, BATCH_COUNT, fc.nat(600), async (delays, count, at) => {
     const { time, test, all, received } = start(delays, count);
     time.after(at, () => test.change([["src", "b"], ["b", "merge"], ["merge", "sink"]]));
     await time.advance(1_000_000);

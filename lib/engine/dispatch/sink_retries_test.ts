@@ -1,7 +1,7 @@
 // A built-in sink is `writeRecords` on a target in memory, in virtual time.
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { type ErrorCause, WriteError, writeRecords } from "../../steps/write_records.ts";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
@@ -90,7 +90,7 @@ Deno.test("wherever an outage ends, no record repeats, and one that comes early 
 });
 
 Deno.test("each record is stored once or is dead, and in order unless that is reported", async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 6 }),
     fc.array(fc.nat(30), { maxLength: 9 }),
     fc.array(fc.tuple(fc.nat(60), fc.nat(12)), { maxLength: 4 }),

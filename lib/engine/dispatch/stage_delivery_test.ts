@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { status as Code } from "@grpc/grpc-js";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
@@ -55,7 +55,7 @@ const treatment: fc.Arbitrary<Treatment> = fc.oneof(
 );
 
 Deno.test("each record gets its own verdict, whatever the others do, and the last deliveries are in order", async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(treatment, { minLength: 1, maxLength: 25 }),
     fc.integer({ min: 1, max: 9 }),
     fc.array(fc.nat(40), { maxLength: 3 }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ConveyorError } from "../../base/mod.ts";
 import { OWNER_TIMEOUT_MS } from "../../../tests/support/memory_cluster.ts";
 import { TestCluster } from "./fixtures_test.ts";
@@ -105,7 +105,7 @@ async function run(cluster: TestCluster, source: Source, step: Step): Promise<vo
 
 Deno.test("no accepted record is lost or overtaken, whichever nodes fail", async () => {
   const steps = fc.array(step, { minLength: 5, maxLength: 30 });
-  const property = fc.asyncProperty(steps, async (steps) => {
+  const property = fc.property(steps, async (steps) => {
     const cluster = await TestCluster.start(NODES);
     const source = new Source(cluster);
     for (const step of steps) {

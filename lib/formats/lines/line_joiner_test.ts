@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MULTILINE_LIMITS } from "../../base/mod.ts";
 import { fileOf } from "../input.ts";
 import { openReader } from "../record_reader.ts";
@@ -113,8 +113,8 @@ const OPTIONS = fc.record({
   start: fc.constantFrom(undefined, "^[A-Z]"),
 });
 
-Deno.test("each line is in one record, and a restart at a record gives the same ones", () => {
-  fc.assert(fc.property(LINES, OPTIONS, (lines, options) => {
+Deno.test("each line is in one record, and a restart at a record gives the same ones", async () => {
+  await fc.assert(fc.property(LINES, OPTIONS, (lines, options) => {
     const records = join(lines, options);
     assert.equal(records.join("\n"), lines.join("\n"));
     const later = records.slice(records.length >> 1);
@@ -126,7 +126,7 @@ Deno.test("a file has the records of its lines, however it grows", async () => {
   const growth = fc.integer({ min: 20, max: 400 });
   const lineBreak = fc.constantFrom("\n", "\r\n");
   await fc.assert(
-    fc.asyncProperty(LINES, OPTIONS, growth, lineBreak, async (given, options, step, end) => {
+    fc.property(LINES, OPTIONS, growth, lineBreak, async (given, options, step, end) => {
       const lines = ["First", ...given.filter(Boolean)];
       const bytes = Buffer.from(lines.join(end));
       let size = 5;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseSyslog } from "./syslog.ts";
 
 const NOW_MS = Date.parse("2027-01-03T00:00:00Z");
@@ -69,13 +69,13 @@ function split(text: string): readonly [header: string, message: string] {
   return [parts.map((part) => part ?? "-").join(" "), message];
 }
 
-Deno.test("the header of each device is read, and any text after it is the message", () => {
+Deno.test("the header of each device is read, and any text after it is the message", async () => {
   const body = fc.oneof(
     fc.string(),
     fc.string({ unit: "grapheme" }),
     fc.constantFrom("%a: b", ...BODIES),
   );
-  fc.assert(fc.property(fc.constantFrom("", "<189>"), body, (priority, body) => {
+  await fc.assert(fc.property(fc.constantFrom("", "<189>"), body, (priority, body) => {
     for (const [header, expected] of Object.entries(HEADERS)) {
       assert.deepEqual(split(priority + header + body), [expected, body]);
     }
@@ -141,7 +141,7 @@ Deno.test("FortiGate's pairs give time and host, and BusyBox's words the priorit
   assert.deepEqual([facility, severity, app], ["daemon", "warning", "ntpd"]);
 });
 
-Deno.test("a damaged header loses no text: all but its time and separators is in a field", () => {
+Deno.test("a damaged header loses no text: all but its time and separators is in a field", async () => {
   // No time or separator has one of these marks.
   const marksIn = (text: string): string[] => [...text.match(/[qQé{"=|%*/\n]|77777/g) ?? []].sort();
   const piece = fc.constantFrom(...'qQé{"=|%*/\n :[]', "q: ", " q ", "q[q]: ", " 77777: ", "");
@@ -159,5 +159,5 @@ Deno.test("a damaged header loses no text: all but its time and separators is in
     assert.ok(text.endsWith(fields.message));
     assert.deepEqual(marksIn([Object.values(fields), elements].join()), marksIn(text));
   });
-  fc.assert(property, { numRuns: 3_000 });
+  await fc.assert(property, { numRuns: 3_000 });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RE2JS } from "re2js";
 import { estimateInstructions } from "./pattern_size.ts";
 
@@ -21,7 +21,7 @@ Deno.test("the estimate is accurate, also for repeats", () => {
   }
 });
 
-Deno.test("no pattern is larger than twice the estimate plus ten", () => {
+Deno.test("no pattern is larger than twice the estimate plus ten", async () => {
   const piece = fc.constantFrom(
     ...["a", "(", "(?:", ")", "|", "*", "+", "?", "{3}", "{2,5}", "{0,9}", "{4,}", "[ab]", "[^]x]"],
     ...[
@@ -40,7 +40,7 @@ Deno.test("no pattern is larger than twice the estimate plus ten", () => {
     ],
   );
   let validCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 25 }), (pieces) => {
       const pattern = pieces.join("");
       const estimate = estimateInstructions(pattern);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cycles, type Graph, reachableFrom, reversed, topologicalPositions } from "./graph.ts";
 
 /** Up to 8 nodes without edges to themselves. */
@@ -17,8 +17,8 @@ function successors(graph: Graph, from: number): ReadonlySet<number> {
   return seen;
 }
 
-Deno.test("cycles returns a cycle for each part of the graph that has one", () => {
-  fc.assert(fc.property(graphs, (graph) => {
+Deno.test("cycles returns a cycle for each part of the graph that has one", async () => {
+  await fc.assert(fc.property(graphs, (graph) => {
     const found = cycles(graph);
     for (const cycle of found) {
       assert.ok(cycle.length >= 2 && new Set(cycle).size === cycle.length);
@@ -37,8 +37,8 @@ Deno.test("cycles returns a cycle for each part of the graph that has one", () =
   }));
 });
 
-Deno.test("reachableFrom returns the nodes on all paths", () => {
-  fc.assert(fc.property(graphs, (graph) => {
+Deno.test("reachableFrom returns the nodes on all paths", async () => {
+  await fc.assert(fc.property(graphs, (graph) => {
     const found = reachableFrom(graph, [0]);
     assert.deepEqual([...found].sort(), [...new Set([0, ...successors(graph, 0)])].sort());
     for (const node of found) assert.ok(reachableFrom(reversed(graph), [node]).has(0));
@@ -50,8 +50,8 @@ Deno.test("a cycle of 50,000 nodes does not overflow the stack", () => {
   assert.deepEqual(cycles(chain).map((cycle) => cycle.length), [50_000]);
 });
 
-Deno.test("topologicalPositions orders all nodes that are not behind a cycle", () => {
-  fc.assert(fc.property(graphs, (graph) => {
+Deno.test("topologicalPositions orders all nodes that are not behind a cycle", async () => {
+  await fc.assert(fc.property(graphs, (graph) => {
     const positions = topologicalPositions(graph);
     const behindCycle = reachableFrom(graph, cycles(graph).flat());
     for (let node = 0; node < graph.length; node++) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import { edge, pipeline, stage } from "./fixtures_test.ts";
 import type {
@@ -395,8 +395,8 @@ const specs: fc.Arbitrary<PipelineSpec> = fc.record({
   whenFull: fc.constant("pause" as const),
 });
 
-Deno.test("validation never throws", () => {
-  fc.assert(
+Deno.test("validation never throws", async () => {
+  await fc.assert(
     fc.property(specs, (spec) => {
       for (const { path, message } of validatePipeline(spec)) {
         assert.match(path, /^config\b/);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FieldType } from "../record/mod.ts";
 import { dateOf, daysOf } from "./calendar.ts";
 import {
@@ -75,8 +75,8 @@ Deno.test("each notation is one difference", () => {
   }
 });
 
-Deno.test("the calendar agrees with Date, and goes beyond it", () => {
-  fc.assert(
+Deno.test("the calendar agrees with Date, and goes beyond it", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -1e8, max: 1e8 }), (days) => {
       const date = new Date(days * 86_400_000);
       assert.equal(dateOf(days), date.toISOString().split("T")[0]);
@@ -88,7 +88,7 @@ Deno.test("the calendar agrees with Date, and goes beyond it", () => {
   assert.equal(again("date", '"0001-12-31 BC"'), '"0000-12-31"');
 });
 
-Deno.test("what is printed is parsed as the same value", () => {
+Deno.test("what is printed is parsed as the same value", async () => {
   const cases: [string, fc.Arbitrary<unknown>][] = [
     ["float", fc.float()],
     ["double", fc.double()],
@@ -99,7 +99,7 @@ Deno.test("what is printed is parsed as the same value", () => {
   ];
   for (const [name, values] of cases) {
     const parse = parserOf(typeOf(name), {});
-    fc.assert(
+    await fc.assert(
       fc.property(values, (value) => {
         const parsed = parse(printerOf(typeOf(name), {})(value as never));
         assert.deepEqual(typeof value === "bigint" ? BigInt(parsed as number) : parsed, value);

@@ -1,6 +1,6 @@
 // fast-check arbitraries for all frames between nodes and all Raft messages.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ClusterId, ConveyorError, type Incarnation, nodeId } from "../../../lib/base/mod.ts";
 import type { ErrorCode, NodeId } from "../../../lib/base/mod.ts";
 import type {

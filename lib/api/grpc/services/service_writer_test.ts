@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Buffer } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assertProperty, commandHistory } from "../../../cluster/state/arbitraries_test.ts";
 import { FULL_SPEC, plainService } from "../../../cluster/state/fixtures_test.ts";
 import {
@@ -76,8 +76,8 @@ function check(services: Iterable<Service>): void {
 /** Removes the prototypes of protobufjs messages. */
 const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-Deno.test("clients decode the exact state of services after any history of commands", () => {
-  assertProperty(fc.property(commandHistory, (commands) => {
+Deno.test("clients decode the exact state of services after any history of commands", async () => {
+  await assertProperty(fc.property(commandHistory, (commands) => {
     const state = new ReplicatedState();
     commands.forEach((command, i) => state.apply({ at: AT + i, command }, i + 1));
     check(state.services.values());

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compactJson, formatJson } from "./json_text.ts";
 
 Deno.test("JSON gets one member per line, and values stay as they are written", () => {
@@ -27,8 +27,8 @@ Deno.test("text that is not JSON stays as it is", () => {
   }
 });
 
-Deno.test("formatting changes only white space", () => {
-  fc.assert(fc.property(fc.json(), (text) => {
+Deno.test("formatting changes only white space", async () => {
+  await fc.assert(fc.property(fc.json(), (text) => {
     assert.equal(formatJson(text), JSON.stringify(JSON.parse(formatJson(text)), null, 2));
     assert.equal(compactJson(formatJson(text)), compactJson(text));
   }));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { posix, win32 } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { looseKey, pathRules } from "./mod.ts";
 
 const linux = pathRules("linux", () => "/home/ann");
@@ -13,9 +13,9 @@ const pathsFrom = (roots: string[], separators: string[]) =>
   fc.tuple(fc.constantFrom(...roots), names, fc.constantFrom(...separators))
     .map(([root, parts, separator]) => root + parts.join(separator));
 
-Deno.test("on Linux, paths are those of POSIX, and a backslash is part of a name", () => {
+Deno.test("on Linux, paths are those of POSIX, and a backslash is part of a name", async () => {
   const path = pathsFrom(["", "/", "//", "C:\\"], ["/", "//", "\\"]);
-  fc.assert(
+  await fc.assert(
     fc.property(path, path, (a, b) => {
       const from = posix.resolve("/home/ann", a);
       const to = posix.resolve("/home/ann", b);
@@ -28,10 +28,10 @@ Deno.test("on Linux, paths are those of POSIX, and a backslash is part of a name
   );
 });
 
-Deno.test("on Windows, paths lead where those of Node do", () => {
+Deno.test("on Windows, paths lead where those of Node do", async () => {
   const roots = ["", "\\", "C:\\", "D:/", "\\\\nas\\data\\", "//nas/other/"];
   const path = pathsFrom(roots, ["/", "\\"]);
-  fc.assert(
+  await fc.assert(
     fc.property(path, path, (a, b) => {
       const from = win32.resolve("C:\\jobs", a);
       const to = win32.resolve("C:\\jobs", b);

@@ -1,6 +1,6 @@
 /** Compares `LeaseTable` with a simple model that stores objects and checks all of them. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type LeaseAction, LeaseTable } from "./lease_table.ts";
 
 /** More than the initial capacity of a table. */
@@ -212,12 +212,12 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-Deno.test("a lease table behaves like the model in any sequence of steps", () => {
+Deno.test("a lease table behaves like the model in any sequence of steps", async () => {
   const steps = fc.array(step, { maxLength: 300, size: "max" });
   const property = fc.property(steps, (steps) => {
     const comparison = new Comparison();
     for (const step of steps) comparison.run(step);
     comparison.compareState();
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

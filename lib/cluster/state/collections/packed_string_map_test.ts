@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PackedStringMap } from "./packed_string_map.ts";
 import { packStrings } from "./packed_strings.ts";
 
@@ -15,8 +15,8 @@ function pack(map: ReadonlyMap<string, string>): PackedStringMap {
   return new PackedStringMap([...map.keys()], packStrings(map.values()));
 }
 
-Deno.test("a packed map behaves like the map it was made from", () => {
-  fc.assert(fc.property(maps, string, (map, other) => {
+Deno.test("a packed map behaves like the map it was made from", async () => {
+  await fc.assert(fc.property(maps, string, (map, other) => {
     const packed = pack(map);
     assert.equal(packed.size, map.size);
     assert.deepEqual(new Map(packed), map);

@@ -4,7 +4,7 @@
  * twice, and leaders change.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { toLeaseTtl } from "../../../base/mod.ts";
 import { assertProperty } from "../arbitraries_test.ts";
 import type { Command } from "../command.ts";
@@ -274,8 +274,8 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 
 const actions = fc.array(action, { maxLength: 120, size: "max" });
 
-Deno.test("a partition never has two owners", () => {
-  assertProperty(
+Deno.test("a partition never has two owners", async () => {
+  await assertProperty(
     fc.property(actions, (actions) => {
       const model = new Model();
       for (const action of actions) {
@@ -287,8 +287,8 @@ Deno.test("a partition never has two owners", () => {
   );
 });
 
-Deno.test("after all failures, the members own all partitions evenly", () => {
-  assertProperty(
+Deno.test("after all failures, the members own all partitions evenly", async () => {
+  await assertProperty(
     fc.property(actions, (actions) => {
       const model = new Model();
       for (const action of actions) model.run(action);
@@ -308,9 +308,9 @@ Deno.test("after all failures, the members own all partitions evenly", () => {
   );
 });
 
-Deno.test("the generated runs move many partitions between members", () => {
+Deno.test("the generated runs move many partitions between members", async () => {
   let assignedEvents = 0;
-  for (const run of fc.sample(actions, { numRuns: 200, seed: 1 })) {
+  for (const run of await fc.sample(actions, { numRuns: 200, seed: 1 })) {
     const model = new Model();
     for (const action of run) model.run(action);
     assignedEvents += model.assignedEvents;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assertProperty } from "../arbitraries_test.ts";
 import { type PartitionPlan, type PlanMember, planPartitions } from "./partition_plan.ts";
 
@@ -85,8 +85,8 @@ function planned([members, owners]: Input): PartitionPlan {
   return planPartitions(owners.length, members, (partition) => owners[partition] ?? undefined);
 }
 
-Deno.test("every partition has one owner, and shares differ by at most one", () => {
-  assertProperty(
+Deno.test("every partition has one owner, and shares differ by at most one", async () => {
+  await assertProperty(
     fc.property(input, ([members, owners]) => {
       const shares = [...planned([members, owners]).values()];
       const all = shares.flat().sort((a, b) => a - b);
@@ -99,8 +99,8 @@ Deno.test("every partition has one owner, and shares differ by at most one", () 
   );
 });
 
-Deno.test("no balanced plan moves fewer partitions", () => {
-  assertProperty(
+Deno.test("no balanced plan moves fewer partitions", async () => {
+  await assertProperty(
     fc.property(input, ([members, owners]) => {
       const counts = members.map(({ serviceId }) =>
         owners.filter((owner) => owner === serviceId).length
@@ -119,22 +119,22 @@ Deno.test("no balanced plan moves fewer partitions", () => {
   );
 });
 
-Deno.test("the plan does not depend on the order of the members", () => {
-  assertProperty(fc.property(input, ([members, owners]) => {
+Deno.test("the plan does not depend on the order of the members", async () => {
+  await assertProperty(fc.property(input, ([members, owners]) => {
     assert.deepEqual(planned([members.toReversed(), owners]), planned([members, owners]));
   }));
 });
 
-Deno.test("planning again after the partitions have moved changes nothing", () => {
-  assertProperty(fc.property(input, ([members, owners]) => {
+Deno.test("planning again after the partitions have moved changes nothing", async () => {
+  await assertProperty(fc.property(input, ([members, owners]) => {
     const plan = planned([members, owners]);
     const after = owners.map((_, p) => [...plan].find(([, share]) => share.includes(p))?.[0] ?? "");
     assert.deepEqual(planned([members, after]), plan);
   }));
 });
 
-Deno.test("no swap of new partitions would satisfy more preferences", () => {
-  assertProperty(
+Deno.test("no swap of new partitions would satisfy more preferences", async () => {
+  await assertProperty(
     fc.property(input, ([members, owners]) => {
       const plan = planned([members, owners]);
       const gained = members.map(({ serviceId, preferences }) => ({

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { rulesOf } from "../version_rules.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PIPELINE_LIMITS } from "../../../base/mod.ts";
 import { assertProperty, commandHistory } from "../arbitraries_test.ts";
 import type { Outcome } from "../command.ts";
@@ -208,8 +208,8 @@ Deno.test("a group adopts the parallelism of its stage, also after a change", ()
   assert.equal(replica.state.groups.get("g")?.partitionCount, 2);
 });
 
-Deno.test("a change of the definition increments the version by one, a pause does not", () => {
-  assertProperty(fc.property(commandHistory, (commands) => {
+Deno.test("a change of the definition increments the version by one, a pause does not", async () => {
+  await assertProperty(fc.property(commandHistory, (commands) => {
     const replica = new Replica();
     for (const command of commands) {
       const isPause = command.type === "pause_pipeline" || command.type === "resume_pipeline";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   assertProperty,
   registration,
@@ -21,12 +21,12 @@ const NEW = {
   modifiedRevision: 1,
 };
 
-Deno.test("a record has the values it was created with, and a copy has the changed ones", () => {
+Deno.test("a record has the values it was created with, and a copy has the changed ones", async () => {
   const changes = fc.record(
     { health: serviceStatus.map(({ health }) => health), leaseExpired: fc.boolean() },
     { requiredKeys: [], noNullPrototype: true },
   );
-  assertProperty(
+  await assertProperty(
     fc.property(serviceSpec, registration, serviceStatus, changes, (spec, ids, status, change) => {
       const record = createServiceRecord(spec, { ...ids, ...status });
       const values = { ...spec, ...ids, ...status };
@@ -38,7 +38,7 @@ Deno.test("a record has the values it was created with, and a copy has the chang
   );
 });
 
-Deno.test("records are deeply equal if and only if their values are", () => {
+Deno.test("records are deeply equal if and only if their values are", async () => {
   const value = fc.constantFrom("", "a", "aa", "\u0001");
   const values = fc.record({ host: value, sidecarId: value, zone: value, version: value });
   const recordOf = ({ host, sidecarId, zone, version }: { [Name in string]: string }) =>
@@ -49,7 +49,7 @@ Deno.test("records are deeply equal if and only if their values are", () => {
       endpoint: { ...FULL_SPEC.endpoint, host: host! },
       labels: new Map([["zone", zone!]]),
     }, NEW);
-  assertProperty(fc.property(values, values, (one, other) => {
+  await assertProperty(fc.property(values, values, (one, other) => {
     const isSame = Object.entries(one).every(([name, value]) => ({ ...other })[name] === value);
     const [a, b] = [recordOf(one), recordOf(other)];
     if (isSame) assert.deepEqual(a, b);
@@ -57,8 +57,8 @@ Deno.test("records are deeply equal if and only if their values are", () => {
   }));
 });
 
-Deno.test("the memory size of a record grows with its strings", () => {
-  assertProperty(fc.property(string, (zone) => {
+Deno.test("the memory size of a record grows with its strings", async () => {
+  await assertProperty(fc.property(string, (zone) => {
     const small = createServiceRecord(FULL_SPEC, NEW);
     const labels = new Map([["zone", zone], ["env", "prod"]]);
     const large = createServiceRecord({ ...FULL_SPEC, labels }, NEW);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   planAssignments,
   type PlannedPipeline,
@@ -140,8 +140,8 @@ function byIds(
   return `${a.sidecarId} ${a.pipelineId}` < `${b.sidecarId} ${b.pipelineId}` ? -1 : 1;
 }
 
-Deno.test("incremental updates have the same result as planning from scratch", () => {
-  fc.assert(
+Deno.test("incremental updates have the same result as planning from scratch", async () => {
+  await fc.assert(
     fc.property(steps, (steps) => {
       const run = new TableRun();
       const { table, pipelines, sidecars, follower } = run;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { assertProperty, sidecarHistory } from "../arbitraries_test.ts";
 import { decodeCommand, encodeCommand } from "../command_codec.ts";
@@ -31,9 +31,9 @@ function plannedAssignments(state: ReplicatedState) {
   return planAssignments(pipelines.filter(({ enabled }) => enabled), [...state.sidecars.values()]);
 }
 
-Deno.test("after every command the assignments are as planned from scratch", () => {
+Deno.test("after every command the assignments are as planned from scratch", async () => {
   let count = 0;
-  assertProperty(
+  await assertProperty(
     fc.property(sidecarHistory, (commands) => {
       const replica = new Replica();
       for (const command of commands) {
@@ -48,8 +48,8 @@ Deno.test("after every command the assignments are as planned from scratch", () 
   assert.ok(count > 100, `only ${count} assignments were compared`);
 });
 
-Deno.test("replicas and restored snapshots have the same sidecars and assignments", () => {
-  assertProperty(fc.property(sidecarHistory, (commands) => {
+Deno.test("replicas and restored snapshots have the same sidecars and assignments", async () => {
+  await assertProperty(fc.property(sidecarHistory, (commands) => {
     const one = new Replica();
     const other = new ReplicatedState();
     for (const [i, command] of commands.entries()) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type Edge,
   PIPELINE_DEFAULTS,
@@ -155,7 +155,7 @@ function batchFlow({ edges, sidecars }: Fleet): number[][] {
   });
 }
 
-Deno.test("no batch comes back to a sidecar that passes it on to all remote stages", () => {
+Deno.test("no batch comes back to a sidecar that passes it on to all remote stages", async () => {
   let flows = 0;
   const isFinite = (fleet: Fleet) => {
     const flow = batchFlow(fleet);
@@ -163,7 +163,7 @@ Deno.test("no batch comes back to a sidecar that passes it on to all remote stag
     assert.deepEqual(cycles(flow), []);
   };
   const never = fc.constant(false);
-  assertProperty(
+  await assertProperty(
     fc.property(graph, sidecars(never), (edges, sidecars) => {
       isFinite({ edges, sidecars });
     }),
@@ -173,14 +173,17 @@ Deno.test("no batch comes back to a sidecar that passes it on to all remote stag
   const someConfirm = sidecars(fc.boolean()).map((all) =>
     all.map((one) => ({ ...one, unhealthy: [] }))
   );
-  assertProperty(fc.property(someConfirm, (sidecars) => isFinite({ edges: chain, sidecars })), 300);
+  await assertProperty(
+    fc.property(someConfirm, (sidecars) => isFinite({ edges: chain, sidecars })),
+    300,
+  );
   assert.ok(flows > 1_000, `only ${flows} ways between sidecars`);
 });
 
-Deno.test("records of a chain reach every stage if no other stage is between those of a sidecar", () => {
+Deno.test("records of a chain reach every stage if no other stage is between those of a sidecar", async () => {
   const contiguous = fc.uniqueArray(fc.integer({ min: 1, max: STAGES - 1 }), { maxLength: 4 })
     .map((cuts) => [0, ...cuts.sort((a, b) => a - b), STAGES]);
-  assertProperty(fc.property(contiguous, (cuts) => {
+  await assertProperty(fc.property(contiguous, (cuts) => {
     const sidecars = cuts.slice(1).map((end, i) => ({
       stages: Array.from({ length: end - cuts[i]! }, (_, at) => cuts[i]! + at),
       unhealthy: [],

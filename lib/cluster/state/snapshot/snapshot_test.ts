@@ -1,6 +1,6 @@
 import { encode } from "@msgpack/msgpack";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   concatBytes,
   ConveyorError,
@@ -88,8 +88,8 @@ function sampleReplica(): Replica {
 
 const anyHistory = fc.oneof({ weight: 3, arbitrary: commandHistory }, sourceHistory);
 
-Deno.test("a restored state behaves like the original", () => {
-  assertProperty(
+Deno.test("a restored state behaves like the original", async () => {
+  await assertProperty(
     fc.property(anyHistory, fc.nat(), fc.integer({ min: 1, max: 300 }), (all, cut, chunk) => {
       const whole = new Replica();
       let resumed: ReplicatedState | undefined;
@@ -250,9 +250,9 @@ Deno.test("a snapshot of a newer version is a fatal error", () => {
   });
 });
 
-Deno.test("a damaged snapshot decodes to a state or throws data loss or a fatal error", () => {
+Deno.test("a damaged snapshot decodes to a state or throws data loss or a fatal error", async () => {
   const whole = bytesOf(sampleReplica().state);
-  assertProperty(
+  await assertProperty(
     fc.property(fc.nat(), fc.nat({ max: 255 }), fc.nat(), (position, byte, size) => {
       const bytes = whole.slice();
       bytes[position % bytes.length] = byte;
@@ -266,9 +266,9 @@ Deno.test("a damaged snapshot decodes to a state or throws data loss or a fatal 
   );
 });
 
-Deno.test("a snapshot can include the latest events", () => {
+Deno.test("a snapshot can include the latest events", async () => {
   let [references, inline] = [0, 0];
-  assertProperty(
+  await assertProperty(
     fc.property(commandHistory, fc.nat(), fc.integer({ min: 1, max: 300 }), (all, cut, size) => {
       const replica = new Replica();
       const events = all.flatMap((command) => replica.apply(command).event ?? []);

@@ -1,6 +1,6 @@
 /** Invariants of the owners and offsets of source partitions, over random histories. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type NodeId, nodeId } from "../../../base/mod.ts";
 import { assertProperty, sourceHistory } from "../arbitraries_test.ts";
 import type { Command } from "../command.ts";
@@ -21,8 +21,8 @@ function isReset(command: Command): boolean {
     (command.type === "commit_offset" && command.reset);
 }
 
-Deno.test("epochs only grow, and offsets only go back by a reset", () => {
-  assertProperty(
+Deno.test("epochs only grow, and offsets only go back by a reset", async () => {
+  await assertProperty(
     fc.property(sourceHistory, (commands) => {
       const replica = new Replica();
       for (const command of commands) {
@@ -44,8 +44,8 @@ Deno.test("epochs only grow, and offsets only go back by a reset", () => {
   );
 });
 
-Deno.test("an owner leaves its partition only as an earlier owner, or with its node", () => {
-  assertProperty(
+Deno.test("an owner leaves its partition only as an earlier owner, or with its node", async () => {
+  await assertProperty(
     fc.property(sourceHistory, (commands) => {
       const replica = new Replica();
       for (const command of commands) {
@@ -74,8 +74,8 @@ function holdersOf(ownership: SourcePartition["ownership"] | undefined): readonl
   return owner === undefined ? earlier : [owner, ...earlier];
 }
 
-Deno.test("earlier owners are unique, exclude the owner, and are counted", () => {
-  assertProperty(
+Deno.test("earlier owners are unique, exclude the owner, and are counted", async () => {
+  await assertProperty(
     fc.property(sourceHistory, (commands) => {
       const replica = new Replica();
       for (const command of commands) replica.apply(command);
@@ -100,10 +100,10 @@ Deno.test("earlier owners are unique, exclude the owner, and are counted", () =>
   );
 });
 
-Deno.test("the generated histories cover all interesting cases", () => {
+Deno.test("the generated histories cover all interesting cases", async () => {
   const counts = new Map<string, number>();
   const count = (name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
-  for (const commands of fc.sample(sourceHistory, { numRuns: 1_000, seed: 1 })) {
+  for (const commands of await fc.sample(sourceHistory, { numRuns: 1_000, seed: 1 })) {
     const { state } = new Replica();
     for (const [i, command] of commands.entries()) {
       const { outcome, ownershipChanges } = state.apply({ at: 0, command }, i + 1);

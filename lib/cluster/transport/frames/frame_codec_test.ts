@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyFrame, anyMessage } from "../../../../tests/support/network/any_frame.ts";
 import {
   type ClusterId,
@@ -26,15 +26,15 @@ const helloOf = (id: NodeId): Frame => {
 /** A frame body as raw protobuf: tags and varints. */
 const raw = (...bytes: number[]) => Uint8Array.from(bytes);
 
-Deno.test("a decoded frame equals the original", () => {
-  fc.assert(
+Deno.test("a decoded frame equals the original", async () => {
+  await fc.assert(
     fc.property(anyFrame, (frame) => assert.deepEqual(roundTrip(frame), frame)),
     { numRuns: 500 },
   );
 });
 
-Deno.test("a decoded message equals the original", () => {
-  fc.assert(
+Deno.test("a decoded message equals the original", async () => {
+  await fc.assert(
     fc.property(anyMessage, (message) => {
       assert.deepEqual(roundTrip({ type: "message", message }), { type: "message", message });
     }),
@@ -101,7 +101,7 @@ Deno.test("an invalid frame throws FormatError", () => {
   }
 });
 
-Deno.test("random input is either decoded or throws FormatError", () => {
+Deno.test("random input is either decoded or throws FormatError", async () => {
   const garbage = fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
     // Almost valid: a frame with some bytes changed or cut off.
@@ -112,7 +112,7 @@ Deno.test("random input is either decoded or throws FormatError", () => {
         return bytes.subarray(0, end % 3 === 0 ? end % (bytes.length + 1) : bytes.length);
       }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(garbage, (bytes) => {
       try {
         assert.equal(typeof codec.decode(bytes).type, "string");
@@ -124,8 +124,8 @@ Deno.test("random input is either decoded or throws FormatError", () => {
   );
 });
 
-Deno.test("a decoded frame does not share memory with the input", () => {
-  fc.assert(fc.property(anyFrame, (frame) => {
+Deno.test("a decoded frame does not share memory with the input", async () => {
+  await fc.assert(fc.property(anyFrame, (frame) => {
     const bytes = bodyOf(frame);
     const decoded = codec.decode(bytes);
     bytes.fill(0xff);

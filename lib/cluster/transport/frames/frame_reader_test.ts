@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { concatBytes } from "../../../base/mod.ts";
 import { fillHeader, type FrameError, FrameReader, HEADER_BYTES } from "./frame_reader.ts";
 
@@ -37,8 +37,8 @@ function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
 const bodyOf = (maxLength: number) => fc.uint8Array({ maxLength });
 const places = fc.array(fc.nat(), { maxLength: 20 });
 
-Deno.test("frames are read regardless of how the stream is split", () => {
-  fc.assert(fc.property(fc.array(bodyOf(MAX), { maxLength: 8 }), places, (bodies, at) => {
+Deno.test("frames are read regardless of how the stream is split", async () => {
+  await fc.assert(fc.property(fc.array(bodyOf(MAX), { maxLength: 8 }), places, (bodies, at) => {
     const stream = concatBytes(bodies.map(frameOf));
     assert.deepEqual(read(cut(stream, at)), { bodies });
   }));
@@ -78,13 +78,13 @@ Deno.test("reading stops when the callback returns false", () => {
   assert.equal(taken, 2);
 });
 
-Deno.test("a damaged frame and everything after it is rejected", () => {
+Deno.test("a damaged frame and everything after it is rejected", async () => {
   const input = fc.tuple(
     fc.array(bodyOf(60), { minLength: 1, maxLength: 4 }),
     fc.nat(),
     places,
   );
-  fc.assert(fc.property(input, ([bodies, bit, at]) => {
+  await fc.assert(fc.property(input, ([bodies, bit, at]) => {
     const stream = concatBytes(bodies.map(frameOf));
     const flipped = bit % (stream.length * 8);
     stream[flipped >> 3]! ^= 1 << (flipped & 7);
@@ -94,12 +94,14 @@ Deno.test("a damaged frame and everything after it is rejected", () => {
   }));
 });
 
-Deno.test("random bytes are not accepted as frames", () => {
-  fc.assert(fc.property(fc.uint8Array({ minLength: 12, maxLength: 400 }), places, (garbage, at) => {
-    // Eight zero bytes are a valid empty frame.
-    fc.pre(garbage.subarray(0, 8).some((byte) => byte !== 0));
-    assert.deepEqual(read(cut(garbage, at)).bodies, []);
-  }));
+Deno.test("random bytes are not accepted as frames", async () => {
+  await fc.assert(
+    fc.property(fc.uint8Array({ minLength: 12, maxLength: 400 }), places, (garbage, at) => {
+      // Eight zero bytes are a valid empty frame.
+      fc.pre(garbage.subarray(0, 8).some((byte) => byte !== 0));
+      assert.deepEqual(read(cut(garbage, at)).bodies, []);
+    }),
+  );
 });
 
 Deno.test("memory is allocated for received bytes, not for announced ones", () => {

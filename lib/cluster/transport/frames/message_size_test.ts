@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyMessage } from "../../../../tests/support/network/any_frame.ts";
 import { RAFT_LIMITS, TRANSPORT_LIMITS } from "../../../base/mod.ts";
 import type { Entry, Message } from "../../raft/mod.ts";
@@ -11,8 +11,8 @@ const codec = loadFrameCodec();
 const sizeOnWire = (message: Message) =>
   codec.encode({ type: "message", message }).length - HEADER_BYTES;
 
-Deno.test("the estimate is never smaller than the encoded message", () => {
-  fc.assert(
+Deno.test("the estimate is never smaller than the encoded message", async () => {
+  await fc.assert(
     fc.property(anyMessage, (message) => {
       assert.ok(sizeOnWire(message) <= maxMessageBytes(message));
     }),

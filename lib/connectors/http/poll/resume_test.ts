@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { until } from "../../../../tests/support/until.ts";
 import { systemClock, systemTimers } from "../../../base/system.ts";
 import { SourceRun, testContext, withFolder } from "../../../steps/fixtures_test.ts";
@@ -51,7 +51,7 @@ Deno.test("every item arrives once, whenever runs crash and items are added", as
     maxLength: 5,
   });
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...kinds), steps, async (kind, steps) => {
+    fc.property(fc.constantFrom(...kinds), steps, async (kind, steps) => {
       const [job, delivered] = [new Job({ ...kind, ...PAGE }), [] as unknown[]];
       count = 0;
       for (const [added, kept] of [...steps, [0, undefined] as const]) {

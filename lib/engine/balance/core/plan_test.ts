@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nodeId } from "../../../base/mod.ts";
 import { countNeededNodes, planCluster, type PlannedNode, type PlannedPartition } from "./mod.ts";
 
@@ -67,8 +67,8 @@ Deno.test("the partitions of a node that takes no work stay", () => {
 
 const COUNTS = fc.array(fc.nat(12), { minLength: 2, maxLength: 7 });
 
-Deno.test("a plan is even, and the next one moves nothing", () => {
-  fc.assert(
+Deno.test("a plan is even, and the next one moves nothing", async () => {
+  await fc.assert(
     fc.property(COUNTS, COUNTS, (movable, pinned) => {
       const count = Math.max(movable.length, pinned.length) - 1;
       const { after, shares } = carryOut(count, [
@@ -83,8 +83,8 @@ Deno.test("a plan is even, and the next one moves nothing", () => {
   );
 });
 
-Deno.test("a plan has the fewest moves", () => {
-  fc.assert(
+Deno.test("a plan has the fewest moves", async () => {
+  await fc.assert(
     fc.property(COUNTS, (counts) => {
       const total = counts.reduce((a, b) => a + b);
       const loads = counts.slice(1).sort((a, b) => b - a);
@@ -136,7 +136,7 @@ Deno.test("nothing moves for load below the threshold, without a gain, or on old
   assert.deepEqual(describePlan(nodes(2, { baseLoad: 0.05 }), having({ load: 0.95 }, [0, 1])), []);
 });
 
-Deno.test("steady load comes to rest, and no plan makes the busiest node busier", () => {
+Deno.test("steady load comes to rest, and no plan makes the busiest node busier", async () => {
   const load = fc.constantFrom(0, 0, 0.004, 0.03, 0.11, 0.27, 0.62);
   const drawn = fc.array(fc.tuple(fc.integer({ min: 1, max: 4 }), load), { maxLength: 30 });
   const highestOf = (all: readonly PlannedPartition[]): number =>
@@ -146,7 +146,7 @@ Deno.test("steady load comes to rest, and no plan makes the busiest node busier"
         own.reduce((sum, it) => sum + it.load, 0)
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(drawn, (pairs) => {
       let all = pairs.flatMap(([id, load], partition) =>
         having({ owner: nodeId(id), load, partition }, [1])

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findFirst, findLast, scan, splitAt } from "./search.ts";
 
-Deno.test("the linear search finds what V8 finds", () => {
+Deno.test("the linear search finds what V8 finds", async () => {
   const unit = fc.constantFrom("a", "b");
   const parts = fc.string({ unit, minLength: 1, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, minLength: 10 }), parts, fc.nat(12), (text, part, from) => {
       assert.equal(scan(text, part, from, "first"), text.indexOf(part, from));
       assert.equal(scan(text, part, 0, "last"), text.lastIndexOf(part));

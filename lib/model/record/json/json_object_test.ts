@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { JsonObject } from "./json_object.ts";
 
 function edited(text: string, change: (object: JsonObject) => unknown): string {
@@ -62,7 +62,7 @@ Deno.test("what is not a JSON object is not parsed", () => {
   }
 });
 
-Deno.test("any object that is edited is the same as if its value was", () => {
+Deno.test("any object that is edited is the same as if its value was", async () => {
   // Without backslashes: after the key `\`, JSON.parse of V8 14.9 takes the key `"` for it.
   const key = fc.oneof(fc.constantFrom("a", "b", "a.b", "ä", '"', ""), fc.string())
     .filter((name) => !name.includes("\\"));
@@ -76,7 +76,7 @@ Deno.test("any object that is edited is the same as if its value was", () => {
     ),
   }));
   const spaces = fc.constantFrom(0, 1, 2);
-  fc.assert(fc.property(fc.dictionary(key, value), key, spaces, (input, name, indent) => {
+  await fc.assert(fc.property(fc.dictionary(key, value), key, spaces, (input, name, indent) => {
     const text = JSON.stringify(input, null, indent);
     const object = JsonObject.parse(text);
     assert.ok(object);

@@ -1,5 +1,5 @@
 /** JSON as a tree that keeps digits, escapes, repeated names and their order. It shares no code with the product. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** A scalar is its text, and a name has its quotes. */
 export type Tree = string | Tree[] | Fields;

@@ -1,5 +1,5 @@
 /** The transforms as their pages describe them, on trees and without any cache. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Field, type Fields, isObject, nameOf, print, type Tree } from "./json_tree.ts";
 
 export class DeadLetter extends Error {}

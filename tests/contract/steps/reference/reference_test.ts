@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findStep, openStep } from "../../../../lib/engine/catalog/mod.ts";
 import { outputsOf, RecordList } from "../../../../lib/model/record/mod.ts";
 import { record, testContext, withFolder } from "../../../../lib/steps/fixtures_test.ts";
@@ -92,7 +92,7 @@ Deno.test("any steps on any objects give the digits, order and dead letters of a
   withFolder(async (folder) => {
     await Deno.writeTextFile(`${folder}/rows.jsonl`, print(LOOKUP_ROW));
     const effective = new Set<string>();
-    const property = fc.asyncProperty(scenario, async ({ steps, firstPassCount, inputs }) => {
+    const property = fc.property(scenario, async ({ steps, firstPassCount, inputs }) => {
       const texts = new Map<Tree, string>(
         inputs.flatMap(([it, ...styles]) =>
           styles.map((style) => [{ ...it }, print(it, style)] as const)
