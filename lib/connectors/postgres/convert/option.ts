@@ -30,12 +30,17 @@ export const SHARED_NAMES = ["round", "number", "finite", "json_or_string"] as c
 
 export type ConversionName = Exclude<typeof NAMES[number], typeof SHARED_NAMES[number]>;
 
+const UNKNOWN_NAME = `must be one of ${NAMES.join(", ")}, or a pattern such as "%Y%m%d%H%M%S"`;
+
 const CONVERSION = z.union([
   z.enum(NAMES),
-  z.string().regex(/%/, { abort: true }).refine((it) => parseTimePattern(it) !== undefined, {
-    error: `is not a pattern of a time; ${PATTERN_RULE}`,
-  }),
-], { error: `must be one of ${NAMES.join(", ")}, or a pattern such as "%Y%m%d%H%M%S"` });
+  z.string().regex(/%/, { abort: true, error: UNKNOWN_NAME }).refine(
+    (it) => parseTimePattern(it) !== undefined,
+    {
+      error: `is not a pattern of a time; ${PATTERN_RULE}`,
+    },
+  ),
+], { error: UNKNOWN_NAME });
 
 export const CONVERT_OPTION: z.ZodDefault<z.ZodType<Record<string, string>>> = convertOption(
   CONVERSION,
