@@ -16,7 +16,7 @@ const DENO_PACKAGES: Readonly<Record<string, string>> = {
 };
 
 /** The script is padded to this length, since it contains the offsets of the archives. */
-const SCRIPT_BYTES = 32_768;
+const SCRIPT_BYTES = 65_536;
 
 /** Where the program is unpacked, beside Deno. RUN_FLAGS has the reason for this name. */
 export const UNPACKED_PACKAGE = `node_modules/${npmPackage.name}`;
