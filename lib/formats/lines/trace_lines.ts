@@ -59,8 +59,9 @@ export const NODE_VERSION: RegExp = /^Node\.js v\d/;
 
 export const TRACEBACK: RegExp = /^Traceback \(most recent call last\):/;
 export const PYTHON_GROUP: RegExp = /^ +\+ Exception Group Traceback/;
+/** Since Python 3.14, a thread has its name in brackets, and the stack of C follows. */
 export const PYTHON_THREAD: RegExp =
-  /^(?:Stack|Current thread 0x\w+|Thread 0x\w+) \(most recent call/;
+  /^(?:Stack|(?:Current t|T)hread 0x\w+(?: \[.{0,80}\])?|Current thread's C stack trace) \(most recent call/;
 /** No exception follows the frames of a group or thread. */
 export const PYTHON_STACK: RegExp = anyOf(PYTHON_GROUP, PYTHON_THREAD);
 export const PYTHON_FRAME: RegExp = /^\s+File ".*", line \d/;
