@@ -87,12 +87,14 @@ export class Loader {
 
   /** Throws Refusal. */
   async #planTogether(group: Group, units: readonly Unit[]): Promise<SinkPlan[]> {
-    const { source, sinks, list, report } = this.parts;
+    const { job, source, sinks, list, report } = this.parts;
     const declared = group.declare(units);
     if (declared === undefined) return [];
+    // The job empties a fixed target also if no known table reaches it.
+    const namesAll = job.input.kind === "dry_run" && group.writes === "with_job";
     const plans = list && group.writes !== "sync"
       ? await list.plan(declared, group)
-      : await sinks.plan(source.stage.id, declared, false);
+      : await sinks.plan(source.stage.id, declared, namesAll);
     // A dry run shows a refused plan too.
     const isRefused = plans.some(({ refusals }) => refusals.length > 0);
     if (isRefused && group.writes === "with_job") report.plans.push(...plans);

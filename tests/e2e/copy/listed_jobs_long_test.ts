@@ -152,10 +152,10 @@ function lakeSink(suffix = "", more = ""): string {
 }
 
 Deno.test("a replaced table empties the targets that get no row this time", async (t) => {
-  const filter = `{ filter: "record.metadata.table == 'b'" }`;
+  const filter = `{ filter: "record.metadata.table == 'b' && record.json.id > 0" }`;
   const cases = {
     "behind a route": [tablesSpec("", lakeSink("", ", when: record.json.id == 1")), "b"],
-    "behind a filter on its name": [tablesSpec(filter), "b"],
+    "behind a filter": [tablesSpec(filter), "b"],
     "with a computed name": [tablesSpec("", lakeSink("_${record.json.id}")), "b_1"],
   } as const;
   for (const [name, [spec, target]] of Object.entries(cases)) {

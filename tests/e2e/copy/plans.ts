@@ -23,7 +23,10 @@ export async function testPlans(
     assert.deepEqual([code, errors.length, name.toLowerCase()], [1, 1, "planned"]);
     assert.deepEqual(columns.map(({ change }: { change: string }) => change), ["none", "new"]);
     const replace = await copyTo("second.csv", "--into", "planned", "--replace", "--dry-run");
-    assert.match(replace.out, /^replace planned\n(.*\n){2} {2}zip +string +gets this type\n/);
+    assert.match(
+      replace.out,
+      /^replace planned, which deletes 1 row\n(.*\n){2} {2}zip +string +gets this type\n/,
+    );
     assert.equal(replace.code, 0);
     assert.deepEqual([await tables(), await run("select id, zip from planned")], [before, [
       "1,10115",
