@@ -6,6 +6,7 @@ import { gzipSync } from "node:zlib";
 import { KIB, RECORD_LIMITS, STEP_LIMITS } from "../../../lib/base/mod.ts";
 import { HTTP_STEP_LIMITS } from "../../../lib/connectors/http/limits.ts";
 import { findStep, openSource, openStep, STEPS } from "../../../lib/engine/catalog/mod.ts";
+import { readOffer } from "../../../lib/loads/fixtures_test.ts";
 import {
   call,
   readAll,
@@ -193,7 +194,8 @@ Deno.test("sources download and sqlite: the largest record arrives whole", () =>
       ["sqlite", { path, table: "notes" }],
     ] as const;
     for (const [name, options] of cases) {
-      const read = await readAll(findStep("source", name)!, options, context);
+      const read = (await readOffer(openSource(findStep("source", name)!, options, context)))
+        .map((it) => new TextDecoder().decode(it.payload));
       assert.ok(read.length === 1 && read[0] === payload, `${name}: ${read[0]?.slice(0, 200)}`);
     }
   }));
