@@ -126,25 +126,30 @@ testCases("copies of 0.6.0 continue", RELEASE_0_6_0, {
     assert.deepEqual(await now.lake(IDS), ["1", "2", "3", "4", "5"]);
   },
 
-  async "an archived object is a dead letter of one run, and the others are loaded"(old, now) {
+  async "an archived object fails each run until it is restored, and the others are loaded"(
+    old,
+    now,
+  ) {
     await using s3 = new MockS3();
     s3.intercept = ({ url }) =>
       url.includes("-cold.csv") ? s3Error(403, "InvalidObjectState") : undefined;
     const copy =
       `copy s3://lake/in/ lake.db --into t --data-dir state --read endpoint=${s3.options.endpoint}`;
-    for (const [id, program] of [[1, old], [3, now]] as const) {
+    for (const [id, program, exitCode] of [[1, old, DEAD_LETTERS], [3, now, 1]] as const) {
       const timeMs = Date.parse(`2026-03-0${id}`);
       s3.put(`in/${id}-cold.csv`, `id\n${id}\n`, timeMs);
       s3.put(`in/${id + 1}.csv`, `id\n${id + 1}\n`, timeMs);
-      await program.expect(DEAD_LETTERS, copy);
+      await program.expect(exitCode, copy);
     }
     assert.deepEqual(await now.lake(IDS), ["2", "4"]);
-    s3.put("in/3-restored.csv", "id\n3\n");
+    await now.expect(1, copy);
+    s3.intercept = ({ url }) =>
+      url.includes("1-cold.csv") ? s3Error(403, "InvalidObjectState") : undefined;
     await now.expect(DEAD_LETTERS, copy);
     assert.deepEqual(await now.lake(IDS), ["2", "3", "4"]);
     const rejects = await Deno.readTextFile(now.path("state/rejects.jsonl"));
     const ids = rejects.trim().split("\n").map((it) => /(\d)-cold.csv is archived/.exec(it)?.[1]);
-    assert.deepEqual(ids, ["1", "3"]);
+    assert.deepEqual(ids, ["1"]);
   },
 
   async "once and copy take turns in the directory"(old, now) {
