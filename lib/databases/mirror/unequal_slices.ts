@@ -98,7 +98,10 @@ export class SliceSearch {
 
   /** All rows outside of these slices are equal. `isStill`: neither table changes meanwhile. */
   findUnequal(isStill = false): AsyncGenerator<UnequalSlice> {
-    return this.compared.hasSameOrder ? this.#searchRanges() : this.#searchBuckets(isStill);
+    const { hasSameOrder, hasCommonTexts } = this.compared;
+    // One dialect usually has one order. In another, the ranges still cover the copy, but can count a row twice.
+    const usesRanges = hasSameOrder || (!hasCommonTexts && !isStill);
+    return usesRanges ? this.#searchRanges() : this.#searchBuckets(isStill);
   }
 
   /** Compares a table without a key, by one query on each side. */

@@ -4,10 +4,10 @@
  */
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { ComparedTable, type Obstacle, pairUp } from "./compared_table.ts";
+import { inPages } from "./differing_rows.ts";
 import { toRecordKey } from "./keys.ts";
 import type {
   Key,
-  KeyRange,
   MirroredTable,
   MirrorSource,
   RowDigest,
@@ -17,7 +17,7 @@ import type {
 } from "../../steps/capabilities/mirror_ports.ts";
 import { sendRequests } from "./requests.ts";
 import { sweep } from "./sweep.ts";
-import { SliceSearch } from "./unequal_slices.ts";
+import { RANGE_ROWS, SliceSearch } from "./unequal_slices.ts";
 import { compareWhole } from "./whole_table.ts";
 
 export type Difference = { readonly key: string; readonly kind: "changed" | "missing" | "extra" };
@@ -52,7 +52,7 @@ export type Comparison = {
   readonly catchUp: () => Promise<void>;
 };
 
-const [RANGE_ROWS, VALUE_ROWS, ROUNDS] = [25_000, 1_000, 4];
+const [DIGEST_ROWS, VALUE_ROWS, ROUNDS] = [25_000, 1_000, 4];
 
 /** The problem of a table that can be compared only once its writes stop. */
 export const RESTLESS = "it has no key, and changes all the time";
@@ -82,9 +82,8 @@ export class Verification {
     if (keys?.length === 0) return;
     if (shape.key.length === 0) return await this.#compareWhole();
     if (keys !== undefined) await this.#compareKeys(keys);
-    else if (compared.hasCommonTexts) await this.#compareSums();
-    else if (this.#own.givesValues) this.verdict.rows = await this.#compareValues({});
-    else await this.#compareRanges();
+    else if (compared.isHashed) await this.#compareSums();
+    else this.verdict.rows = await this.#compareValues({});
     await this.#settle();
   }
 
@@ -101,28 +100,21 @@ export class Verification {
     return await pairUp(pipelineId, mirrorSource.reader, table, await copy.find());
   }
 
-  async #compareRanges(): Promise<void> {
-    const { mirrorSource: { reader }, copy } = this.comparison;
-    let after: Key | undefined;
-    do {
-      const range = { after, upTo: await reader.endOfRange?.(this.#own, { after }, RANGE_ROWS) };
-      const [own, other] = await Promise.all([
-        reader.checksum?.(this.#own, range),
-        copy.read(async (it) => await it.checksum?.(this.#other, range)),
-      ]);
-      this.verdict.rows += own?.count ?? 0;
-      if (own?.count !== other?.count || own?.sum !== other?.sum) await this.#compareRows(range);
-      after = range.upTo;
-    } while (after !== undefined);
+  async #compareSums(): Promise<void> {
+    const search = new SliceSearch(this.comparison.mirrorSource.reader, this.#compared);
+    for await (const slice of search.findUnequal()) {
+      await (this.#own.givesValues ? this.#compareValues(slice) : this.#compareDigests(slice));
+    }
+    this.verdict.rows = search.rowCount;
   }
 
   /** The copy can sort or write its keys in another way, so what has no equal here is looked up. */
-  async #compareRows(range: KeyRange): Promise<void> {
+  async #compareDigests(slice: Slice): Promise<void> {
     const { mirrorSource: { reader }, copy } = this.comparison;
-    const rows = await reader.list(this.#own, range, 4 * RANGE_ROWS);
+    const rows = await reader.list(this.#own, slice, 4 * RANGE_ROWS);
     const unmatched = new Map(rows.map((row) => [row.key, row]));
-    for (let { after } = range;;) {
-      const page = await copy.read((it) => it.list(this.#other, { ...range, after }, RANGE_ROWS));
+    for (let { after } = slice;;) {
+      const page = await copy.read((it) => it.list(this.#other, { ...slice, after }, DIGEST_ROWS));
       const unknown = page.filter(({ key, digest }) => {
         const own = unmatched.get(key);
         if (own?.digest === digest) unmatched.delete(key);
@@ -131,16 +123,10 @@ export class Verification {
       const found = await reader.find(this.#own, unknown);
       await this.#findTwins(unknown, found);
       await this.#suspect(unknown.filter((_, i) => found[i] === undefined));
-      if (page.length < RANGE_ROWS) break;
+      if (page.length < DIGEST_ROWS) break;
       after = page.at(-1)?.key;
     }
     await this.#lookUp([...unmatched.values()]);
-  }
-
-  async #compareSums(): Promise<void> {
-    const search = new SliceSearch(this.comparison.mirrorSource.reader, this.#compared);
-    for await (const slice of search.findUnequal()) await this.#compareValues(slice);
-    this.verdict.rows = search.rowCount;
   }
 
   /** Returns the number of the source's rows in the slice. */
@@ -164,8 +150,7 @@ export class Verification {
   }
 
   async #compareKeys(all: readonly Key[]): Promise<void> {
-    for (let from = 0; from < all.length; from += VALUE_ROWS) {
-      const keys = all.slice(from, from + VALUE_ROWS);
+    for (const keys of inPages(all, VALUE_ROWS)) {
       const [own, others] = await Promise.all([
         this.#findOwn(keys),
         this.comparison.copy.read((it) => it.find(this.#other, keys)),
@@ -210,7 +195,7 @@ export class Verification {
 
   async #suspect(keys: readonly Key[]): Promise<void> {
     for (const key of keys) this.#suspects.add(key);
-    if (this.#suspects.size >= RANGE_ROWS) await this.#settle();
+    if (this.#suspects.size >= DIGEST_ROWS) await this.#settle();
   }
 
   async #settle(): Promise<void> {
@@ -272,10 +257,8 @@ export class Verification {
 
   async #findOwn(keys: readonly Key[]): Promise<readonly (RowDigest | undefined)[]> {
     const rows: (RowDigest | undefined)[] = [];
-    const step = this.#own.givesValues ? VALUE_ROWS : RANGE_ROWS;
-    for (let from = 0; from < keys.length; from += step) {
-      const found = await this.comparison.mirrorSource.reader
-        .find(this.#own, keys.slice(from, from + step));
+    for (const page of inPages(keys, this.#own.givesValues ? VALUE_ROWS : DIGEST_ROWS)) {
+      const found = await this.comparison.mirrorSource.reader.find(this.#own, page);
       const digests = await this.#compared.digestsOfSource(found.map((it) => it?.digest ?? "[]"));
       rows.push(...found.map((row, i) => row && { ...row, digest: digests[i] as string }));
     }

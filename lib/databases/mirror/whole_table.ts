@@ -65,7 +65,8 @@ function sumOfCopy(compared: ComparedTable): Promise<Checksum> {
 }
 
 async function sumOf(reader: RowReader, view: View, toDigests: ToDigests): Promise<Checksum> {
-  if (!view.givesValues && reader.checksum !== undefined) return await reader.checksum(view, {});
+  const [hashed] = view.givesValues ? [] : await reader.sumHashes?.(view, {}, 1) ?? [];
+  if (hashed !== undefined) return hashed;
   let count = 0;
   let sum = 0n;
   await reader.scan?.(view, async (rows) => {
