@@ -20,6 +20,11 @@ async function createTarget(server: TestPostgres, name: string): Promise<string>
   return urlOf(server, "shop", name);
 }
 
+/** Django stores times in UTC without a zone in SQLite and MySQL, and the target server is in another zone. */
+function inUtc(url: string): string {
+  return `${url}?TimeZone=UTC`;
+}
+
 function mirrorWith(targetRows: string, more: object = {}): object {
   const sink = { url: { env: "TO" }, table: "${record.metadata.table}", deletes: true, ...more };
   return {
@@ -39,7 +44,7 @@ async function moveFromMysql(site: Application, flavor: Flavor, to: string): Pro
 
   await using move = await Move.start(site.folder, {
     FROM: source.urlOf("shop", "conveyor"),
-    TO: to,
+    TO: inUtc(to),
   });
   await move.apply(mirrorWith("refuse"));
   await move.waitForBlock(
@@ -70,7 +75,8 @@ async function moveFromSqlite(site: Application, to: string): Promise<void> {
     "app_task.duration=microseconds",
   ];
   const args = ["copy", from, "env:TO", ...flags];
-  const copy = async () => outputOf(args.join(" "), await runProgram(args, { env: { TO: to } }));
+  const copy = async () =>
+    outputOf(args.join(" "), await runProgram(args, { env: { TO: inUtc(to) } }));
   await using writer = site.startWriter(from);
   await writer.advance();
   await copy();
