@@ -129,8 +129,8 @@ export async function hasRowsIn(
     return (await reader.list(view, {}, 1)).length > 0;
   } catch (error) {
     // Not every column can be sorted.
-    if (hasOwnKey || reader.checksum === undefined) throw error;
-    return (await reader.checksum({ ...view, key: [] }, {})).count > 0;
+    if (hasOwnKey || reader.sumHashes === undefined) throw error;
+    return (await reader.sumHashes({ ...view, key: [] }, {}, 1)).some(({ count }) => count > 0);
   }
 }
 

@@ -72,7 +72,6 @@ export interface RowReader {
   find(view: View, keys: readonly Key[]): Promise<readonly (RowDigest | undefined)[]>;
   /** The key that ends the first `count` rows of a range; undefined if there are fewer. */
   endOfRange?(view: View, range: KeyRange, count: number): Promise<Key | undefined>;
-  checksum?(view: View, range: KeyRange): Promise<{ readonly count: number; readonly sum: string }>;
   /** Sums the hashes of the rows in each of `bucketCount` buckets. */
   sumHashes?(view: View, range: KeyRange, bucketCount: number): Promise<readonly BucketSum[]>;
   /** Lists rows with the hashes that `sumHashes` would add: the first by their keys, or without a limit all in any order. */

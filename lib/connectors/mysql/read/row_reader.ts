@@ -159,14 +159,6 @@ export class MysqlRows implements RowReader {
     return last && digester(view, key, [])(last).key;
   }
 
-  async checksum(view: View, range: KeyRange): Promise<{ count: number; sum: string }> {
-    const { key, compared } = await this.#resolve(view);
-    const [[count, sum] = []] = await this.#query(
-      `select count(*), sum(${hashOfValues(compared)}) from ${within(view, key, range)}`,
-    );
-    return { count: Number(count), sum: sum ?? "0" };
-  }
-
   async scan(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void> {
     const { compared } = await this.#resolve(view);
     const [select, digest] = [

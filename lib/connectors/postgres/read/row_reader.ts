@@ -148,15 +148,6 @@ export class PostgresRows implements RowReader {
     return last?.key;
   }
 
-  async checksum(view: View, range: KeyRange): Promise<{ count: number; sum: string }> {
-    const [result] = await this.#query<{ count: number; sum: string }>(
-      `select count(*)::float8 as count,
-         coalesce(sum(${hashOfValues(view)}), 0)::text as sum
-       from ${await this.#within(view, range)}`,
-    );
-    return result as { count: number; sum: string };
-  }
-
   async scan(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void> {
     const from = await this.#within(view, {});
     await this.database.transaction(this.signal, async (query) => {
