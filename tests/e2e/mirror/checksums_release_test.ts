@@ -132,16 +132,19 @@ async function testLookalikes(m: MysqlMirror): Promise<void> {
     insert into t (id, j) values (1, 'null'), (2, null);
     insert into t (id, p, d, n) values (3, 1000.2, '2020-01-02 00:00:00', 'x'), (4, 1.2345, null, null),
       (5, null, '2020-01-02 10:30:00', null), (6, null, null, repeat('x', 70))`);
-  await m.to("create table t (id int primary key, j jsonb, p money, d date, n name)");
+  await m.to("create table t (id int primary key, j jsonb, p numeric(19,4), d text, n text)");
   await m.apply({}, { create: false });
   await m.equal("select count(*) from t");
   await waitForEndOfRead(m);
-  const cut = ["changed 4", "changed 5", "changed 6"];
-  assert.deepEqual((await verify(m)).found, cut);
   await m.to("update t set j = case id when 2 then 'null'::jsonb end");
-  assert.deepEqual((await verify(m)).found, ["changed 1", "changed 2", ...cut]);
+  assert.deepEqual((await verify(m)).found, ["changed 1", "changed 2"]);
   await m.post("verify", { repair: true });
-  assert.deepEqual((await verify(m)).found, cut);
+  assert.deepEqual((await verify(m)).found, []);
+  // The sink would refuse to cut these values.
+  await m.to(
+    "alter table t alter p type money, alter d type date using d::date, alter n type name",
+  );
+  assert.deepEqual((await verify(m)).found, ["changed 4", "changed 5", "changed 6"]);
 }
 
 testWithMysql(

@@ -65,7 +65,7 @@ export const READING_CASES: Cases = {
     const { equal, tables } = await api.call("POST /api/pipelines/{id}/verify", { id: m.name });
     assert.deepEqual([equal, tables[0]?.ignored_columns], [true, ["v"]]);
     await api.call("POST /api/pipelines/{id}/reread", { id: m.name, table: "t" });
-    await m.apply({}, {}, { steps: [{ filter: "true" }] });
+    await m.apply({}, {}, { steps: [{ filter: "record.json.id != 0" }] });
     assert.match((await m.post("verify")).tables[0].problem, /transform filter can drop/);
     await assert.rejects(m.post("reread", { table: "u" }), /reads no table .*use one of public.t/);
   },

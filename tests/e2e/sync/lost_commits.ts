@@ -7,11 +7,13 @@ import { type Open, openPair, openPostgres } from "./pair.ts";
 
 const MARKER = "cut-after-this";
 
-/** Cuts the first connection that sends a commit once the marker has passed. */
+/** Cuts the first commit that changes the target. MySQL fills a staging table before, and deletes only in its last transaction. */
 async function cutCommit(location: string, when: "before" | "after") {
   const url = new URL(location);
   const address = { host: url.hostname, port: Number(url.port) };
-  const state = { hasMarker: false, hasCut: false };
+  const isMysql = url.protocol === "mysql:";
+  if (isMysql) url.search = "ssl-mode=disabled&get-server-public-key=true";
+  const state = { hasCut: false };
   const sockets: net.Socket[] = [];
   const server = net.createServer((client) => {
     const upstream = net.connect(address);
@@ -24,8 +26,7 @@ async function cutCommit(location: string, when: "before" | "after") {
     upstream.on("data", (bytes) => isCut ? close() : client.write(bytes));
     client.on("data", (bytes) => {
       const text = bytes.toString("latin1");
-      hasMarker ||= text.includes(MARKER);
-      state.hasMarker ||= hasMarker;
+      hasMarker ||= text.includes(isMysql ? "delete from `t`" : MARKER);
       isCut = !state.hasCut && hasMarker && /commit(?!\w)/i.test(text) && !/on commit/i.test(text);
       state.hasCut ||= isCut;
       if (isCut && when === "before") close();
