@@ -5,9 +5,12 @@ import type { TestMysql } from "../../support/mysql/start.ts";
 import { needs, toolPath } from "../../support/needs/mod.ts";
 import { findProgram } from "../../support/postgres/programs.ts";
 import { uniqueName } from "../../support/shared_servers.ts";
-import type { Kind } from "./seeded_files.ts";
+
+export type Dialect = "postgres" | "mysql" | "sqlite";
+export type Kind = keyof typeof TYPES;
 
 export type DatabaseClient = {
+  readonly dialect: Dialect;
   /** The URL or path that `copy` gets for this database. */
   readonly location: string;
   readonly types: Readonly<Record<Kind, string>>;
@@ -30,19 +33,23 @@ const TYPES = {
 };
 
 export async function postgresClient(adminUrl: string): Promise<DatabaseClient> {
-  const psql = await findProgram("psql") ?? "psql";
-  const runAs = (url: string, sql: string) => runClient(psql, [url, "-XAtq", "-F\t", "-c", sql]);
+  const admin = await postgresClientAt(adminUrl);
   const role = uniqueName();
-  await runAs(
-    adminUrl,
+  await admin.run(
     `create role ${role} login; grant create on schema public to ${role};
      alter role ${role} set timezone = 'America/Los_Angeles'`,
   );
-  const location = adminUrl.replace("//postgres@", `//${role}@`);
+  return await postgresClientAt(adminUrl.replace("//postgres@", `//${role}@`));
+}
+
+/** A client with the role of the URL. */
+export async function postgresClientAt(location: string): Promise<DatabaseClient> {
+  const psql = await findProgram("psql") ?? "psql";
   return {
+    dialect: "postgres",
     location,
     types: TYPES,
-    run: (sql) => runAs(location, sql),
+    run: (sql) => runClient(psql, [location, "-XAtq", "-F\t", "-c", sql]),
     hexOf: (column) =>
       `coalesce(translate(encode(convert_to("${column}"::text, 'UTF8'), 'hex'), E'\\n', ''), 'null')`,
     columnsOf: (table) =>
@@ -50,30 +57,44 @@ export async function postgresClient(adminUrl: string): Promise<DatabaseClient> 
   };
 }
 
-export async function mysqlClient(server: TestMysql): Promise<DatabaseClient> {
-  await needs("mariadb");
+export async function mysqlClient(server: TestMysql, database = "test"): Promise<DatabaseClient> {
   await server.run(
-    `alter database test character set utf8mb4;
-     create user loader; grant all on test.* to loader; set global time_zone = '-08:00'`,
+    `alter database ${database} character set utf8mb4;
+     create user if not exists loader;
+     grant all on ${database}.* to loader;
+     set global time_zone = '-08:00'`,
   );
+  return await mysqlClientAs(server, database, "loader");
+}
+
+/** A client that changes no setting of the server. */
+export async function mysqlClientAs(
+  server: TestMysql,
+  database: string,
+  user: string,
+): Promise<DatabaseClient> {
+  await needs("mariadb");
   const args = [
     "--no-defaults",
     // MySQL logs users in with caching_sha2_password.
     `--plugin-dir=${toolPath("mariadb/client-plugins")}`,
     "-h127.0.0.1",
     `-P${server.port}`,
-    "-uloader",
+    `-u${user}`,
+    "--default-character-set=utf8mb4",
     "-NB",
-    "test",
+    database,
     "-e",
   ];
   return {
-    location: server.urlOf("test", "loader"),
+    dialect: "mysql",
+    location: server.urlOf(database, user),
     types: { ...TYPES, timestamp: "datetime" },
     run: (sql) => runClient(toolPath("mariadb/usr/bin/mariadb"), [...args, sql]),
     hexOf: (column) => `coalesce(hex(convert(\`${column}\` using utf8mb4)), 'null')`,
     columnsOf: (table) =>
-      `select column_name from information_schema.columns where table_name = '${table}'`,
+      `select column_name from information_schema.columns
+       where table_schema = database() and table_name = '${table}'`,
   };
 }
 
@@ -81,6 +102,7 @@ export async function sqliteClient(folder: string): Promise<DatabaseClient> {
   await needs("sqlite3");
   const location = join(folder, "target.db");
   return {
+    dialect: "sqlite",
     location,
     types: TYPES,
     run: (sql) => runClient("sqlite3", ["-batch", "-tabs", location, sql]),

@@ -12,9 +12,9 @@ import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 import { waitForEndOfRead } from "../mirror/cases.ts";
 import { ACCOUNT_TABLES, checkSums, checkTransfers, createAccounts } from "../mirror/transfers.ts";
+import { checkMirror } from "../oracle/cases.ts";
 import { openChanges } from "./changes_steps.ts";
 import { checkLake } from "./lake_steps.ts";
-import { runSeeded } from "./seeded_steps.ts";
 import { createHardRow, hardValues } from "./values.ts";
 
 export type Case = readonly [from: Side, to: Side, body: (m: MysqlMirror) => Promise<void>];
@@ -440,8 +440,8 @@ export async function testMirrors(
         },
       );
       if (only !== undefined) return;
-      if (isChosen("seeded")) {
-        await t.step("seeded changes and migrations", () => runSeeded(mirrors, server));
+      if (isChosen("oracle")) {
+        await t.step("the oracle", () => checkMirror(mirrors, server));
       }
       if (server.flavor === "MySQL" && isChosen("XA")) {
         await t.step("an XA transaction that was prepared before the start", async () => {

@@ -8,15 +8,11 @@ import { until } from "../../support/until.ts";
 import { sqliteTarget } from "../copy/sqlite_target.ts";
 import { testSync } from "./cases.ts";
 import { openPair, openPostgres } from "./pair.ts";
-import { liveSyncedNights } from "./seeded_nights.ts";
 
 const openBoth = () => openPair(openPostgres, openPostgres);
 
 Deno.test("a sync between two PostgreSQL databases", (t) =>
   testSync(t, openPostgres, openPostgres));
-
-Deno.test("two seeded nights of a sync leave PostgreSQL exact", () =>
-  liveSyncedNights(openPostgres, openPostgres, 1, 2));
 
 Deno.test("large tables keep their equal rows, unless most have changed", async () => {
   await using pair = await openBoth();

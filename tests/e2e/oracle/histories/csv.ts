@@ -1,9 +1,9 @@
 // Makes a table from a seed, and saves it in one of the dialects that people use.
 
 import { Buffer } from "node:buffer";
-import { integerBetween, type Rng } from "../../../lib/base/rng.ts";
+import type { Random } from "../../../simulation/random.ts";
+import type { Kind } from "../../copy/database_clients.ts";
 
-export type Kind = "integer" | "amount" | "code" | "text" | "date" | "timestamp" | "boolean";
 export type Column = { readonly name: string; readonly kind: Kind };
 /** `value` is in the notation of SQL, and `text` in that of the file. */
 export type Cell = { readonly value: string; readonly text: string } | null;
@@ -42,47 +42,43 @@ const REGIONS = [
 ];
 type Region = typeof REGIONS[number];
 
-export function pick<T>(rng: Rng, all: readonly T[]): T {
-  return all[integerBetween(rng, 0, all.length - 1)] as T;
-}
-
-export function saveTable(rng: Rng): SavedTable {
-  const region = pick(rng, REGIONS);
-  const kinds = Array.from({ length: integerBetween(rng, 2, 5) }, () => pick(rng, KINDS));
+export function saveTable(random: Random): SavedTable {
+  const region = random.pick(REGIONS);
+  const kinds = Array.from({ length: random.integer(2, 6) }, () => random.pick(KINDS));
   const columns: Column[] = [
     { name: "id", kind: "integer" },
     { name: "amount", kind: "amount" },
     ...kinds.map((kind, i) => ({ name: `${kind}_${i}`, kind })),
   ];
   // With few days, no value may show the order of day and month.
-  const lastDay = pick(rng, [12, 28]);
-  const booleans = pick(rng, [["true", "false"], ["TRUE", "FALSE"]]);
-  const nullWord = pick(rng, ["", "", "NA", "-"]);
+  const lastDay = random.pick([12, 28]);
+  const booleans = random.pick([["true", "false"], ["TRUE", "FALSE"]]);
+  const nullWord = random.pick(["", "", "NA", "-"]);
   const parts = Array.from(
-    { length: integerBetween(rng, 1, 3) },
+    { length: random.integer(1, 4) },
     () =>
       Array.from(
-        { length: integerBetween(rng, 2, 9) },
+        { length: random.integer(2, 10) },
         (_, row) =>
           columns.map(({ kind }, i): Cell => {
             if (i === 0) {
-              return same(String(integerBetween(rng, 1, 15)));
+              return same(String(random.integer(1, 16)));
             }
-            if (row > 0 && integerBetween(rng, 0, 5) === 0) return null;
-            return makeCell(rng, kind, region, lastDay, booleans);
+            if (row > 0 && random.integer(0, 6) === 0) return null;
+            return makeCell(random, kind, region, lastDay, booleans);
           }),
       ),
   );
   const style = {
     delimiter: region.delimiter,
     nullWord,
-    lineEnd: pick(rng, ["\n", "\r\n"]),
-    quotesAll: pick(rng, [false, false, true]),
-    encoding: pick(rng, ["utf8", "utf8", "utf8 with mark", "utf16"]),
-    title: pick(rng, [[], [], [], ["Monthly report", ""]]),
+    lineEnd: random.pick(["\n", "\r\n"]),
+    quotesAll: random.pick([false, false, true]),
+    encoding: random.pick(["utf8", "utf8", "utf8 with mark", "utf16"]),
+    title: random.pick([[], [], [], ["Monthly report", ""]]),
   };
   const files = new Map(parts.map((rows, i) => {
-    const names = columns.map(({ name }) => pick(rng, [name, name, name.toUpperCase()]));
+    const names = columns.map(({ name }) => random.pick([name, name, name.toUpperCase()]));
     return [`in/2026-0${i + 1}.csv`, toCsv(names, rows, style)];
   }));
   const flags = [
@@ -98,17 +94,23 @@ function same(text: string): Cell {
   return { value: text, text };
 }
 
-function makeCell(rng: Rng, kind: Kind, region: Region, lastDay: number, booleans: string[]): Cell {
+function makeCell(
+  random: Random,
+  kind: Kind,
+  region: Region,
+  lastDay: number,
+  booleans: string[],
+): Cell {
   const number = (low: number, high: number, digits = 0) =>
-    String(integerBetween(rng, low, high)).padStart(digits, "0");
+    String(random.integer(low, high + 1)).padStart(digits, "0");
   const grouped = (digits: string) => digits.replaceAll(/\B(?=(\d{3})+$)/g, region.thousands);
   switch (kind) {
     case "integer": {
-      const value = number(0, pick(rng, [99, 9_999, 99_999_999]));
+      const value = number(0, random.pick([99, 9_999, 99_999_999]));
       return { value, text: grouped(value) };
     }
     case "amount": {
-      const sign = pick(rng, ["", "", "-"]);
+      const sign = random.pick(["", "", "-"]);
       const whole = number(1, 99_999);
       const cents = number(0, 99, 2);
       return {
@@ -119,9 +121,9 @@ function makeCell(rng: Rng, kind: Kind, region: Region, lastDay: number, boolean
     case "code":
       return same(number(1, 9_999, 5));
     case "text":
-      return same(pick(rng, TEXTS));
+      return same(random.pick(TEXTS));
     case "boolean": {
-      const text = pick(rng, booleans);
+      const text = random.pick(booleans);
       return { value: text.toLowerCase(), text };
     }
     case "date":

@@ -1,0 +1,18 @@
+// A short history of each mode. `mysql/servers_long_test.ts` has those of a mirror.
+
+import { testCases } from "./cases.ts";
+
+testCases("short histories of files leave their targets equal to the model", [
+  "dialects:csv:postgres:copy:4:1",
+  "dialects:csv:sqlite:copy:4:2",
+  "files:csv:sqlite:both:5:1",
+]);
+
+testCases("short histories of tables leave their targets equal to the model", [
+  "cursor:same:postgres:both:5:1",
+  "sync:postgres:postgres:both:2:1",
+  "masked:postgres:postgres:copy:1:2",
+  "replace:postgres:sqlite:copy:1:3",
+  "key:sqlite:postgres:copy:1:4",
+  "copy:postgres:sqlite:copy:1:5",
+]);
