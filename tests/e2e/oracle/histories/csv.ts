@@ -13,6 +13,8 @@ export type SavedTable = {
   readonly columns: readonly Column[];
   /** In the order of the files' names. Keys repeat. */
   readonly rows: readonly (readonly Cell[])[];
+  /** The rows whose key an earlier row of the same file has. */
+  readonly repeatedKeyCount: number;
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The flags of `copy` that describe the dialect. */
   readonly flags: readonly string[];
@@ -87,7 +89,10 @@ export function saveTable(random: Random): SavedTable {
     ...nullWord ? [`--null=${nullWord}`] : [],
     ...style.title.length > 0 ? ["--read", `skipRows=${style.title.length}`] : [],
   ];
-  return { columns, rows: parts.flat(), files, flags, nullWord };
+  const rows = parts.flat();
+  const keysByFile = parts.flatMap((part) => [...new Set(part.map(([id]) => id?.value))]);
+  const repeatedKeyCount = rows.length - keysByFile.length;
+  return { columns, rows, repeatedKeyCount, files, flags, nullWord };
 }
 
 function same(text: string): Cell {

@@ -53,26 +53,30 @@ async function checkLoad({ random, target, log }: JobRun, load: Load): Promise<v
   });
   log.push(`== ${load.table} table: copy ${args.join(" ")}`, `${err}exit code ${code}`);
   const after = await readIfPresent(target, shape);
-  if (hasFlags) assert.equal(code, 0);
+  if (hasFlags) assert.equal(code, 0, "the exit code");
   if (code === 1 || (code === 3 && mode === "replace")) return assert.deepEqual(after, before);
 
   assert(after !== undefined, "the table exists");
   const { input, found } = toSameNotation(load, saved, after);
   const expected = expectTable(mode, before ?? [], { ...shape, rows: input });
-  const keptCount = mode === "replace" ? 0 : before?.length ?? 0;
   const [result] = JSON.parse(out).pipelines;
   if (code === 3) {
     const fresh = found.filter(({ id }) => id !== OLD_ROW.id);
+    const keptCount = before?.length ?? 0;
     const known = new Set(input.map((row) => JSON.stringify(row)));
     assert.equal(found.length, fresh.length + keptCount);
     assert.deepEqual(fresh.filter((row) => !known.has(JSON.stringify(row))), []);
     if (mode === "append") assert.equal(fresh.length + result.dead, input.length);
     return;
   }
-  assert.equal(code, 0);
+  assert.equal(code, 0, "the exit code");
   const difference = compareRows(expected, found);
   if (difference !== undefined) assert.fail(difference);
-  assert.equal(result.repeatedKeys ?? 0, input.length + keptCount - expected.rows.length);
+  assert.equal(
+    result.repeatedKeys ?? 0,
+    mode === "key" ? saved.repeatedKeyCount : 0,
+    "repeatedKeys",
+  );
 }
 
 async function createTable(client: DatabaseClient, load: Load, saved: SavedTable): Promise<void> {

@@ -7,6 +7,7 @@ import {
   assertNoOtherColumns,
   assertTable,
   compareTable,
+  omitPendingColumns,
   readColumns,
   readTable,
 } from "../comparison.ts";
@@ -68,7 +69,9 @@ export async function runWhole(
       }
     }
     await jobs.finish();
-    await Promise.all([...model.values()].map((it) => assertTable(target, it)));
+    await Promise.all([...model.values()].map(async (table) => {
+      await assertTable(target, mode === "key" ? await omitPendingColumns(target, table) : table);
+    }));
     if (isSync || mode === "copy") {
       await Promise.all(tables.map((it) => assertNoOtherColumns(target, it)));
     }
