@@ -105,7 +105,9 @@ export async function sqliteClient(folder: string): Promise<DatabaseClient> {
     dialect: "sqlite",
     location,
     types: TYPES,
-    run: (sql) => runClient("sqlite3", ["-batch", "-tabs", location, sql]),
+    // Even two readers can lock each other out while one of them opens the log.
+    run: (sql) =>
+      runClient("sqlite3", ["-batch", "-tabs", "-cmd", ".timeout 60000", location, sql]),
     hexOf: (column) => `iif("${column}" is null, 'null', hex("${column}"))`,
     columnsOf: (table) => `select name from pragma_table_info('${table}')`,
   };

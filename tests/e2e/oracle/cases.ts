@@ -10,6 +10,7 @@ import {
   type DatabaseClient,
   mysqlClient,
   postgresClient,
+  postgresClientAt,
   sqliteClient,
 } from "../copy/database_clients.ts";
 import { runCursors, runFiles } from "./runs/continued.ts";
@@ -24,18 +25,20 @@ export type Engine = typeof ENGINES[number];
 /** `MODE:SOURCE:TARGET:COMMAND:LENGTH:SEED`, as the README of this folder describes. */
 export type Case = `${string}:${string}:${string}:${Command | "node"}:${number}:${number}`;
 
+type Servers = {
+  readonly mysql: ReadonlyMap<string, TestMysql>;
+  /** The URL of a database in which a superuser can create others. */
+  readonly postgresUrl: string;
+};
+
 const FLAVORS = { mysql: "MySQL", mariadb: "MariaDB" } as const;
 const LOGGED_LINES = 150;
 
-/** Registers one test with a step for each case. Its cases share their servers of MySQL and MariaDB. */
+/** Registers one test with a step for each case. The cases share their servers. */
 export function testCases(title: string, cases: readonly Case[]): void {
   Deno.test(title, async (t) => {
     await using stack = new AsyncDisposableStack();
-    const servers = new Map<string, TestMysql>();
-    const words = cases.flatMap((it) => it.split(/[:+]/));
-    for (const [engine, flavor] of Object.entries(FLAVORS)) {
-      if (words.includes(engine)) servers.set(engine, stack.use(await TestMysql.start(flavor)));
-    }
+    const servers = await startServers(stack, cases);
     for (const name of cases) {
       await t.step(name, () => explain(name, (run) => runCase(name, run, servers)));
     }
@@ -48,6 +51,17 @@ export function checkMirror(mirrors: TestMirrors, mysql: TestMysql): Promise<voi
     ? "mirror:mysql:postgres+mysql:node:160:1"
     : "mirror:mariadb:postgres+mariadb:node:160:2";
   return explain(name, (run) => runMirror({ ...run, ...sidesOf(name), mirrors, mysql }));
+}
+
+async function startServers(stack: AsyncDisposableStack, cases: readonly Case[]): Promise<Servers> {
+  const words = cases.flatMap((it) => it.split(/[:+]/));
+  const mysql = new Map<string, TestMysql>();
+  for (const [engine, flavor] of Object.entries(FLAVORS)) {
+    if (words.includes(engine)) mysql.set(engine, stack.use(await TestMysql.start(flavor)));
+  }
+  // A mirror starts a PostgreSQL with its own settings.
+  const needsPostgres = cases.some((it) => !it.startsWith("mirror:") && it.includes(":postgres:"));
+  return { mysql, postgresUrl: needsPostgres ? stack.use(await createDatabase()).url : "" };
 }
 
 /** Adds the last events, the seed and the command that repeats the case to an error. */
@@ -72,11 +86,11 @@ async function explain(name: Case, body: (run: Run) => Promise<void>): Promise<v
 async function runCase(
   name: Case,
   run: Run,
-  servers: ReadonlyMap<string, TestMysql>,
+  servers: Servers,
 ): Promise<void> {
   const [mode, source = "", target = "", command] = name.split(":");
   if (mode === "mirror") {
-    const mysql = [source, ...target.split("+")].map((it) => servers.get(it)).find(Boolean);
+    const mysql = [source, ...target.split("+")].map((it) => servers.mysql.get(it)).find(Boolean);
     await mysql?.run("drop database if exists oracle_from; drop database if exists oracle_to");
     return await withMirrors(
       source === "postgres18" ? "18" : "installed",
@@ -109,14 +123,21 @@ function sidesOf(name: Case): Pick<MirrorRun, "source" | "targets"> {
 async function openDatabase(
   stack: AsyncDisposableStack,
   engine: string,
-  servers: ReadonlyMap<string, TestMysql>,
+  servers: Servers,
 ): Promise<DatabaseClient> {
-  if (engine === "postgres") return await postgresClient(stack.use(await createDatabase()).url);
   if (engine === "sqlite") return await sqliteClient(stack.use(await jobFolder()).path);
-  const server = servers.get(engine);
-  assert(server !== undefined, `${engine}: must be one of ${ENGINES.join(", ")}`);
   const name = uniqueName();
+  if (engine === "postgres") {
+    const admin = await postgresClientAt(servers.postgresUrl);
+    await admin.run(`create database ${name}`);
+    return await postgresClient(servers.postgresUrl.replace(/\w+$/, name));
+  }
+  const server = servers.mysql.get(engine);
+  assert(server !== undefined, `${engine}: must be one of ${ENGINES.join(", ")}`);
   await server.run(`create database ${name}`);
   stack.defer(async () => void await server.run(`drop database ${name}`));
-  return await mysqlClient(server, name);
+  const client = await mysqlClient(server, name);
+  // A cursor needs this privilege to see open transactions.
+  await server.run("grant process on *.* to loader");
+  return client;
 }

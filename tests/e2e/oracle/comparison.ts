@@ -18,15 +18,17 @@ export async function readColumns(client: DatabaseClient, table: string): Promis
   return (await client.run(client.columnsOf(table))).map(([name]) => name!.toLowerCase()).sort();
 }
 
-export async function readTable(client: DatabaseClient, shape: Shape): Promise<Contents> {
+/** `spellings` has the names of columns that are not in lower case. */
+export async function readTable(
+  client: DatabaseClient,
+  shape: Shape,
+  spellings: readonly string[] = [],
+): Promise<Contents> {
   const { columns } = shape;
-  // Only PostgreSQL tells `ID` from `id`, and a file can have either in its header.
-  const stored = client.dialect === "postgres"
-    ? (await client.run(client.columnsOf(shape.name))).flat()
-    : [];
   const printed = columns.map(({ name, printed }, i) => {
-    const exactName = stored.find((it) => it.toLowerCase() === name);
-    const column = exactName === undefined ? name : `"${exactName}"`;
+    const spelling = spellings.find((it) => it.toLowerCase() === name);
+    // Only PostgreSQL tells `ID` from `id`.
+    const column = client.dialect === "postgres" ? `"${spelling ?? name}"` : name;
     const value = (printed?.[client.dialect] ?? "@").replace("@", column);
     return `case when ${column} is not null then ${value} end as v${i}`;
   });

@@ -143,13 +143,13 @@ export class TableHistory {
 
   /** Adds enough rows for a job to be interrupted between two writes. */
   addMany(): string[] {
-    const count = this.options.hasCursors ? 2_000 : 10_000;
-    return [this.#insert(this.#tables[0]!, count, { columns: [] })];
+    if (this.options.hasCursors) return [this.#insert(this.#tables[0]!, 2_000, { columns: [] })];
+    // A table with few columns keeps the run short.
+    return [this.#insert(this.#tables[2]!, 10_000, { columns: [] })];
   }
 
-  /** A change by another writer. It fits a target that has the current tables. */
-  editTarget(): string {
-    const { name, key } = this.random.pick(this.#tables);
+  /** A change by another writer. */
+  editTarget({ name, key }: Shape): string {
     const id = ++this.#count;
     return this.random.pick([
       `update ${name} set note = 'edited' where ${this.#some()}`,

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { copy, jobFolder } from "../../../support/jobs.ts";
 import type { DatabaseClient, Kind } from "../../copy/database_clients.ts";
-import { assertNoOtherColumns, compareRows, readColumns, readTable } from "../comparison.ts";
+import { assertNoOtherColumns, compareRows, readTable } from "../comparison.ts";
 import { type SavedTable, saveTable } from "../histories/csv.ts";
 import { Deck } from "../histories/deck.ts";
 import { expectTable, type Row, type Shape } from "../model.ts";
@@ -93,9 +93,10 @@ async function readIfPresent(
   client: DatabaseClient,
   shape: Shape,
 ): Promise<readonly Row[] | undefined> {
-  if ((await readColumns(client, shape.name)).length === 0) return undefined;
+  const spellings = (await client.run(client.columnsOf(shape.name))).flat();
+  if (spellings.length === 0) return undefined;
   await assertNoOtherColumns(client, shape);
-  return (await readTable(client, shape)).rows;
+  return (await readTable(client, shape, spellings)).rows;
 }
 
 /** Returns the rows of the files and of the table, with each column as text or as values in both. */

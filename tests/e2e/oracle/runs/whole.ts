@@ -52,7 +52,10 @@ export async function runWhole(
     }
     if (night > 0 && isSync) {
       log.push("in the target:");
-      await runLogged(run, target, [history.editTarget()]);
+      const shape = random.pick(history.shapes);
+      await runLogged(run, target, [history.editTarget(shape)]);
+      // The edit stays if the source renames the table before the next job.
+      model.set(shape.name, await readTable(target, shape));
       log.push("in the source:");
     }
     const before = isKilled
