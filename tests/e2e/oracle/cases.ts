@@ -48,8 +48,8 @@ export function testCases(title: string, cases: readonly Case[]): void {
 /** A short history of a mirror from MySQL or MariaDB, on servers and a node that are running. */
 export function checkMirror(mirrors: TestMirrors, mysql: TestMysql): Promise<void> {
   const name = mysql.flavor === "MySQL"
-    ? "mirror:mysql:postgres+mysql:node:160:1"
-    : "mirror:mariadb:postgres+mariadb:node:160:2";
+    ? "mirror:mysql:postgres+mysql:node:80:1"
+    : "mirror:mariadb:postgres+mariadb:node:80:2";
   return explain(name, (run) => runMirror({ ...run, ...sidesOf(name), mirrors, mysql }));
 }
 

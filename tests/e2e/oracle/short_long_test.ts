@@ -1,4 +1,4 @@
-// A short history of each mode. `mysql/servers_long_test.ts` has those of a mirror.
+// Short histories. `dialects` covers `--replace` and `--key`, and `mysql/servers_long_test.ts` runs a mirror.
 
 import { testCases } from "./cases.ts";
 
@@ -11,8 +11,4 @@ testCases("short histories of files leave their targets equal to the model", [
 testCases("short histories of tables leave their targets equal to the model", [
   "cursor:same:postgres:both:5:1",
   "sync:postgres:postgres:both:2:1",
-  "masked:postgres:postgres:copy:1:2",
-  "replace:postgres:sqlite:copy:1:3",
-  "key:sqlite:postgres:copy:1:4",
-  "copy:postgres:sqlite:copy:1:5",
 ]);

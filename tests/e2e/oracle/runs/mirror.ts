@@ -101,12 +101,14 @@ export async function runMirror(run: MirrorRun): Promise<void> {
     } else await (kind < FAULT_SHARE + MIGRATION_SHARE ? migrate() : change());
     if (step === run.length) await required.injectMissing(change);
     // The delay spreads the steps over the phases of the mirror.
-    await sleep(random.between(0, isPublished ? 80 : 40));
+    await sleep(random.between(0, isPublished ? 80 : 10));
     if (step % CHECK_STEPS !== 0 && step !== run.length) continue;
     log.push(`== check after step ${step}`);
     await holder?.run("rollback");
+    await Promise.all(
+      history.shapes.flatMap((shape) => targets.map((it) => waitUntilEqual(source, it, shape))),
+    );
     for (const shape of history.shapes) {
-      await Promise.all(targets.map((it) => waitUntilEqual(source, it, shape)));
       if (shape.key.length === 0) await lake?.reread(shape.name);
       await lake?.equal(shape.name, shape.key);
     }
