@@ -1,7 +1,7 @@
 // Makes the rows of a source from a seed.
 
 import { integerBetween, type Rng } from "../../../lib/base/rng.ts";
-import { pick } from "../copy/seeded_files.ts";
+import { pick } from "./pick.ts";
 import { type Kind, VALUES } from "./values.ts";
 
 /** `plain` has no unusual value, `awkward` those that a new target accepts, and `extreme` also others. */

@@ -1,6 +1,6 @@
 import { join } from "@std/path";
 import { integerBetween, type Rng } from "../../../../lib/base/rng.ts";
-import { pick } from "../../copy/seeded_files.ts";
+import { pick } from "../pick.ts";
 import { emptyFolder } from "../places.ts";
 import { chance, type Column, FIRST_BATCH_ROWS, type Row, type Table } from "../table.ts";
 import type { Kind } from "../values.ts";

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import { parquetWriteBuffer } from "hyparquet-writer";
-import { pick } from "../../copy/seeded_files.ts";
+import { pick } from "../pick.ts";
 import type { Column } from "../table.ts";
 import type { Kind } from "../values.ts";
 import { kindsOf, type Source } from "./source.ts";

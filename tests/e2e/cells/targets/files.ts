@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { join } from "@std/path";
 import { decompressZstd } from "hyparquet-compressors";
 import type { Rng } from "../../../../lib/base/rng.ts";
-import { pick } from "../../copy/seeded_files.ts";
+import { pick } from "../pick.ts";
 import { emptyFolder } from "../places.ts";
 import { chance } from "../table.ts";
 import { describeParquet } from "./describe_parquet.ts";

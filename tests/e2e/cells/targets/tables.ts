@@ -1,6 +1,6 @@
 // Tables as targets: new ones, and existing ones with types and constraints from a seed.
 
-import { pick } from "../../copy/seeded_files.ts";
+import { pick } from "../pick.ts";
 import type { Database } from "../places.ts";
 import { chance, type Column } from "../table.ts";
 import { type Dialect, DIALECTS } from "./dialects.ts";
