@@ -29,7 +29,7 @@ export async function readTable(
     const spelling = spellings.find((it) => it.toLowerCase() === name);
     // Only PostgreSQL tells `ID` from `id`.
     const column = client.dialect === "postgres" ? `"${spelling ?? name}"` : name;
-    const value = (printed?.[client.dialect] ?? "@").replace("@", column);
+    const value = (printed?.[client.dialect] ?? "@").replaceAll("@", column);
     return `case when ${column} is not null then ${value} end as v${i}`;
   });
   const lines = await client.run(

@@ -17,7 +17,12 @@ const AS_TIME = {
   mysql: "date_format(@, '%Y-%m-%d %H:%i:%s.%f')",
   postgres: "to_char(@, 'YYYY-MM-DD HH24:MI:SS.US')",
 };
-const AS_HEX = { mysql: "lower(hex(@))", postgres: "encode(@, 'hex')", sqlite: "lower(hex(@))" };
+const AS_HEX = {
+  mysql: "lower(hex(@))",
+  postgres: "encode(@, 'hex')",
+  // A mirror stores bytes in SQLite as text, such as `\x00ff`.
+  sqlite: "iif(typeof(@) = 'text', substr(@, 3), lower(hex(@)))",
+};
 
 export const TYPES: Readonly<Record<Dialect, Readonly<Record<string, ColumnType>>>> = {
   postgres: {
