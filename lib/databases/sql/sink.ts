@@ -114,8 +114,11 @@ export class SqlSink<C extends Column> implements Step {
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#target.job?.expect(tables, signal);
-    if (!this.context.journal?.facts.readsTables || this.options.replace) return;
-    for (const table of tables) await this.#target.job?.addColumns(table, signal);
+    for (const table of this.options.replace ? [] : tables) {
+      const isOfDatabase = this.context.journal?.facts.readsTables ||
+        table.input?.shape.fields.some(({ native }) => native);
+      if (isOfDatabase) await this.#target.job?.addColumns(table, signal);
+    }
   }
 
   async hold(names: readonly string[]): Promise<readonly TableLink[]> {

@@ -91,19 +91,6 @@ export async function assertNoOtherColumns(client: DatabaseClient, shape: Shape)
   assert.deepEqual(await readColumns(client, shape.name), names);
 }
 
-/** A job that updates rows by a key adds a new column only with its first value that is not null. */
-export async function omitPendingColumns(
-  client: DatabaseClient,
-  table: Contents,
-): Promise<Contents> {
-  const stored = await readColumns(client, table.name);
-  const columns = table.columns.filter(({ name }) =>
-    stored.length === 0 || stored.includes(name) ||
-    table.rows.some((row) => typeof row[name] === "string")
-  );
-  return { ...table, columns };
-}
-
 function shorten(row: string): string {
   const values: (string | null)[] = JSON.parse(row);
   return `  ${JSON.stringify(values.map((it) => it?.slice(0, SHOWN_CHARACTERS) ?? null))}`;

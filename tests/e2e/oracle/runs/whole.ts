@@ -7,7 +7,6 @@ import {
   assertNoOtherColumns,
   assertTable,
   compareTable,
-  omitPendingColumns,
   readColumns,
   readTable,
 } from "../comparison.ts";
@@ -73,7 +72,7 @@ export async function runWhole(
     }
     await jobs.finish();
     await Promise.all([...model.values()].map(async (table) => {
-      await assertTable(target, mode === "key" ? await omitPendingColumns(target, table) : table);
+      await assertTable(target, table);
     }));
     if (isSync || mode === "copy") {
       await Promise.all(tables.map((it) => assertNoOtherColumns(target, it)));
