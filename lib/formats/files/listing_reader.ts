@@ -41,6 +41,7 @@ export type ReadRecords = {
 const READ_AHEAD = 8;
 /** Such a file has bytes also without rows. Spark writes empty parts, though. */
 const HAS_HEADER = /(^|\/)(?!part-)[^/]*\.(csv|tsv|xlsx|xlsm|parquet|avro)(\.gz|\.zst)?$/i;
+const EMPTY = "is empty, without even a header; fetch it again, or remove it";
 
 export class ListingReader {
   /** Set by `survey` if an option names or types the columns. */
@@ -70,16 +71,36 @@ export class ListingReader {
     files: readonly ListedFile[],
     rules: SurveyRules,
   ): Promise<Map<ListedFile, Message>> {
+    const { errors, doubted } = await this.#surveyInOrder(files, rules);
+    // The first file sets the columns, unless it is such as the text of an error, which most others do not fit.
+    const lead = doubted.length - (files.length - errors.size) +
+      (this.tables?.hasOneColumn ? 1 : 0);
+    if (rules.keptTypes !== undefined || doubted.length === 0 || lead <= 0) return errors;
+    const other = await this.#surveyInOrder([...new Set([...doubted, ...files])], rules);
+    const isBetter = other.errors.size > 0 && other.errors.size <= errors.size &&
+      !other.errors.has(doubted[0]!);
+    return isBetter ? other.errors : errors;
+  }
+
+  /** `doubted`: the failed files that an option could let pass, such as those that lack a column. */
+  async #surveyInOrder(
+    files: readonly ListedFile[],
+    rules: SurveyRules,
+  ): Promise<{ errors: Map<ListedFile, Message>; doubted: ListedFile[] }> {
     const { options, listing: { arePages = false }, context } = this;
+    const doubted: ListedFile[] = [];
     const tables = this.tables = hasTyping(options)
       ? new InputTables({ ...options, arePages }, context, rules)
       : undefined;
     const errors = new Map<ListedFile, Message>();
-    for (const file of tables || rules.checksEnds ? inTurn(files) : []) {
+    for (
+      const file of tables || rules.checksEnds || context.mode.job?.isDryRun ? inTurn(files) : []
+    ) {
       try {
         await useFile(file, (content) => this.#surveyFile(file, content, rules));
       } catch (error) {
         errors.set(file, describeFileError(file, error));
+        if (error instanceof DoubtError) doubted.push(file);
         // The option that decides a doubt holds for all files, and the next run would repeat the others.
         if (!(error instanceof DoubtError) || rules.isListed) continue;
         tables?.report();
@@ -87,7 +108,7 @@ export class ListingReader {
       }
     }
     if (errors.size === 0) tables?.findTypes();
-    return errors;
+    return { errors, doubted };
   }
 
   /** Throws an error for `describeFileError`. */
@@ -128,15 +149,14 @@ export class ListingReader {
     const isOneOfMany = rules.isListed || listing.files.length > 1;
     const hasHeader = options.columns === undefined && options.header !== false &&
       HAS_HEADER.test(name);
-    if (size === 0 && isOneOfMany && hasHeader) {
-      throw new FileError(
-        cutMessage("is empty, without even a header; fetch it again, or remove it"),
-      );
-    }
+    const needsHeader = isOneOfMany && hasHeader;
+    if (size === 0 && needsHeader) throw new FileError(cutMessage(EMPTY));
     const end = rules.checksEnds && size > 0 ? await judgeEnd(content, size, options) : "sound";
     const refusesOpenEnd = end === "open" ? "line" : rules.isListed ? "value" : undefined;
     const isReadWhole = await this.tables?.add(name, content, { signal, refusesOpenEnd });
-    if (isReadWhole || end === "sound") return;
+    if (needsHeader && this.tables?.isEmpty(name)) throw new FileError(cutMessage(EMPTY));
+    // A dry run has no second pass in which a file could fail.
+    if (isReadWhole || (end === "sound" && !this.context.mode.job?.isDryRun)) return;
     const hidesRows = this.context.feedsMask?.();
     const reader = await openReader(content, {
       ...options,

@@ -110,6 +110,16 @@ export class InputTables {
     });
   }
 
+  /** Whether `add` has found neither a header nor a record in the file. */
+  isEmpty(name: string): boolean {
+    return this.#emptyFiles.has(name);
+  }
+
+  /** Whether the files of a table share only one column. */
+  get hasOneColumn(): boolean {
+    return this.#commonColumns.values().some(({ names }) => names?.length === 1);
+  }
+
   /** For the second pass over a file. */
   typingOf(file: string): Typing {
     const tableOf = (header?: Header): TypedTable => {

@@ -125,7 +125,7 @@ export class SyncGroup implements Group {
     this.parts.results.warn(
       "database_setup",
       `foreign keys of the target are checked at once, so ${names} must be replaced; to write only what differs, ` +
-        "make the keys deferrable, or let the role own the tables",
+        "make the keys deferrable and remove their actions, or let the role set session_replication_role",
     );
   }
 

@@ -13,9 +13,11 @@ Deno.test("a bad file leaves no row and stops no other, and the next run tries i
   const write = (name: string, content: string | Uint8Array) =>
     Deno.writeFile(join(folder.path, name), Buffer.from(content));
   const bad = {
+    "0.csv": "Error 503\nPlease try again later\n",
     "b.csv": "<html><body>expired</body></html>\n",
     "c.csv.gz": gzipSync(`id,name\n${many}`).subarray(0, -2_000),
     "d.csv": "",
+    "d.csv.gz": gzipSync(""),
   };
   const files = { "a.csv": "id,name\n1,a\n", ...bad, "e.csv": "id,name\n5,e\n" };
   for (const [name, content] of Object.entries(files)) await write(name, content);
@@ -29,6 +31,7 @@ Deno.test("a bad file leaves no row and stops no other, and the next run tries i
   );
   assert.deepEqual(await target.run("select id from t order by 1"), ["1", "5"]);
 
+  for (const name of ["0.csv", "d.csv.gz"]) await Deno.remove(join(folder.path, name));
   await write("b.csv", "id,name\n2,b\n");
   await write("c.csv.gz", gzipSync("id,name\n3,c\n"));
   await write("d.csv", "id,name\n");
@@ -49,4 +52,6 @@ Deno.test("a dry run of once says how many rows it would delete, and writes noth
   assert.equal(code, 0, err);
   assert.match(out, /^replace t, which deletes 5 rows\n/);
   assert.deepEqual(await target.run("select count(*) from t"), ["5"]);
+  await Deno.writeTextFile(join(folder.path, "a.csv"), "<html><body>expired</body></html>\n");
+  assert.equal((await once(folder.path, ["--dry-run"])).code, 1);
 });
