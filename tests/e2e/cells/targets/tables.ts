@@ -18,9 +18,11 @@ export function tableSink(database: Database): Sink {
     const before = exists ? defineTable(request, dialect, mode) : "";
     const statements = `drop table if exists target; ${before}`;
     const conversions = database === "postgres" && isFromDatabase ? declareBytes(before) : [];
+    // The rows can repeat a key with other values.
+    const repeats = mode === "--key=id" ? ["--write", "keepRow=last"] : [];
     return {
       location: client.location,
-      flags: ["--into", "target", mode, ...conversions],
+      flags: ["--into", "target", mode, ...repeats, ...conversions],
       before,
       async reset() {
         // With a binary log, only an administrator of MySQL can create a trigger.
