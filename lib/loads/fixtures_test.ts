@@ -1,6 +1,6 @@
 import { systemClock } from "../base/system.ts";
 import type { OpenSource } from "../engine/catalog/mod.ts";
-import type { SourceRecord } from "../model/record/mod.ts";
+import type { SourceRecord, SourceRecords } from "../model/record/mod.ts";
 import { type DeclaredTables, NO_PLAN, type TablePlan } from "../steps/mod.ts";
 import { FileInput } from "./files/file_input.ts";
 import type { LoadParts } from "./parts.ts";
@@ -10,13 +10,15 @@ import { TableInput } from "./tables/table_input.ts";
 type Hooks = {
   /** Runs between the survey and the first row, and returns the plans of a sink. */
   readonly plan?: (input: DeclaredTables) => Promise<readonly TablePlan[]> | readonly TablePlan[];
+  /** Gets each batch as the source has made it. Its records are then not collected. */
+  readonly onRead?: (records: SourceRecords) => void;
   readonly onBatch?: (records: readonly SourceRecord[]) => unknown;
 };
 
 /** Reads what a source offers, as a job without a data directory does. Throws the first error, also that of one file. */
 export function readOffer(
   source: OpenSource,
-  { plan, onBatch }: Hooks = {},
+  { plan, onRead, onBatch }: Hooks = {},
 ): Promise<SourceRecord[]> {
   const { signal } = new AbortController();
   const stage = {
@@ -50,7 +52,8 @@ export function readOffer(
         const tables = declared && await plan?.(declared) || [];
         await group.adopt([{ ...NO_PLAN, stageId: "to", tables }]);
         for await (const batch of group.units[0]!.read()) {
-          const records = [...source.redact(batch.records)];
+          onRead?.(batch.records);
+          const records = onRead ? [] : [...source.redact(batch.records)];
           await onBatch?.(records);
           for (const record of records) all.push(record);
         }

@@ -9,8 +9,8 @@ import { pipelineWhen, post } from "../webhooks.ts";
 export type LostTable = AsyncDisposable & {
   readonly env: Readonly<Record<string, string>>;
   readonly spec: object;
-  /** Resolves when the record that has shown the loss is delivered. */
-  lose(node: ClusterNode): Promise<void>;
+  /** Resolves when the record that has shown the loss is delivered. Returns `last_record_at` from before it. */
+  lose(node: ClusterNode): Promise<string | null>;
 };
 
 export async function openLostTable(): Promise<LostTable> {
@@ -25,11 +25,13 @@ export async function openLostTable(): Promise<LostTable> {
     ...folder,
     env: { CONVEYOR_STEPS__PATHS: folder.path },
     spec: { source: { http: {} }, sink: { sqlite: { path, table: "t", create: true } } },
-    async lose(node: ClusterNode): Promise<void> {
+    async lose(node: ClusterNode): Promise<string | null> {
       await send(node);
+      const before = await pipelineWhen(node, "lossy", (it) => it.last_record_at !== null);
       using database = new DatabaseSync(path, { timeout: 10_000 });
       database.exec("drop table t");
       await send(node);
+      return before.last_record_at;
     },
   };
 }

@@ -57,8 +57,8 @@ Deno.test("a crash changes no problem", async (t) => {
       ]);
       const dead = await findProblem(node, "dead_letters");
       const blocked = await findProblem(node, "stage_blocked");
-      await table.lose(node);
-      await pipelineWhen(node, "lossy", (it) => it.last_record_at !== null);
+      const before = await table.lose(node);
+      await pipelineWhen(node, "lossy", (it) => it.last_record_at !== before);
       await node.kill();
       await node.start();
 

@@ -6,6 +6,7 @@ import { integerBetween, type Rng, seededRng } from "../../../base/mod.ts";
 import { systemClock } from "../../../base/system.ts";
 import { openSource, openStep } from "../../../engine/catalog/open_step.ts";
 import { ReadBatch, RecordList, StepRecord, toSourceBatch } from "../../../model/record/mod.ts";
+import { readOffer } from "../../../loads/fixtures_test.ts";
 import { record, testContext } from "../../../steps/fixtures_test.ts";
 import { StageNotices } from "../../../steps/stage_notices.ts";
 import { MIN_COPIED_ROWS } from "./loads.ts";
@@ -269,10 +270,8 @@ export async function readLines(
 ): Promise<RecordList> {
   const lists: RecordList[] = [];
   const context = testContext({ mode: { kind: "whole_job", job: {} } });
-  await openSource(POSTGRES_SOURCE, { url, table }, context).run({
-    partition: 0,
-    from: undefined,
-    push: (pushed) => {
+  await readOffer(openSource(POSTGRES_SOURCE, { url, table }, context), {
+    onRead(pushed) {
       const records = toSourceBatch(pushed);
       const batch = new ReadBatch(records, { sourceId: "", partition: 0, wallMs: 0 });
       const indexes = Array.from({ length: records.length }, (_, i) => i);
@@ -286,9 +285,7 @@ export async function readLines(
         ...form === "cells" && { addCells: records.addCells.bind(records) },
       };
       lists.push(RecordList.from(origin, indexes, indexes.map((i) => records.sizeAt(i))));
-      return Promise.resolve();
     },
-    signal: NEVER,
   });
   return RecordList.concat(lists);
 }
