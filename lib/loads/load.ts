@@ -116,7 +116,7 @@ export class Load {
     }
   }
 
-  /** The step redacts the errors, and is created anew after one. */
+  /** The source step removes secrets from errors, and is recreated after each error. */
   #attempt(input: Input): Promise<void> {
     const { feed, job: { signal } } = this.#parts;
     return feed.stage.source.use(async (step) => {

@@ -102,7 +102,7 @@ function toSections(settings: ValidSettings, settingsFile: string) {
     },
     security: {
       adminTokenFile: security.admin_token_file || undefined,
-      /** It can contain `cluster.secret`, and need not exist. */
+      /** This file can contain `cluster.secret`, and need not exist. */
       settingsFile,
       /** Whether a port without credentials also obeys other users of the machine. */
       isInsecure: security.insecure,

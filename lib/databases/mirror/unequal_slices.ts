@@ -99,7 +99,7 @@ export class SliceSearch {
   /** All rows outside of these slices are equal. `isStill`: neither table changes meanwhile. */
   findUnequal(isStill = false): AsyncGenerator<UnequalSlice> {
     const { hasSameOrder, hasCommonTexts } = this.compared;
-    // One dialect usually has one order. In another, the ranges still cover the copy, but can count a row twice.
+    // Servers of one dialect usually sort keys alike. If they do not, the ranges still cover the copy, but can count a row twice.
     const usesRanges = hasSameOrder || (!hasCommonTexts && !isStill);
     return usesRanges ? this.#searchRanges() : this.#searchBuckets(isStill);
   }

@@ -72,7 +72,7 @@ export class ListingReader {
     rules: SurveyRules,
   ): Promise<Map<ListedFile, Message>> {
     const { errors, doubted } = await this.#surveyInOrder(files, rules);
-    // The first file sets the columns, unless it is such as the text of an error, which most others do not fit.
+    // The first file sets the columns. If most others do not fit them, that file can be an error page, so they get to go first.
     const lead = doubted.length - (files.length - errors.size) +
       (this.tables?.hasOneColumn ? 1 : 0);
     if (rules.keptTypes !== undefined || doubted.length === 0 || lead <= 0) return errors;

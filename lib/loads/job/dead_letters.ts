@@ -15,7 +15,7 @@ export interface LetterOrigin {
   onStored(records: readonly StepRecord[]): Promise<void>;
 }
 
-/** They are all in memory at the same time. */
+/** Dead letters per read. They are all in memory at the same time. */
 const READ_COUNT = 50;
 
 /** Moves the dead letters of a running job from its store to its listener. */

@@ -75,7 +75,7 @@ export type ReadRejects = () => AsyncGenerator<RejectedRecord>;
 export type JobDeadLetter = RejectPlace & {
   /** A `router.DeadRecord` message. */
   readonly encoded: Uint8Array;
-  /** Its `common.Record`; undefined if that is damaged. */
+  /** The encoded `common.Record` of the dead letter; undefined if that is damaged. */
   readonly record: Uint8Array | undefined;
   readonly error: string;
   /** Is added to the metadata of the record. */
