@@ -1,12 +1,7 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../base/mod.ts";
-import {
-  type Fit,
-  SourceBatch,
-  type SourceDetails,
-  type SourceRecords,
-} from "../model/record/mod.ts";
+import { SourceBatch, type SourceDetails, type SourceRecords } from "../model/record/mod.ts";
 import { FileText, isListFormat, LIST_ITEMS, type PlainLines } from "./file_text.ts";
 import type { FileOrigin, FileRecord, Mark, Records } from "./input.ts";
 import type { TableLabel } from "./typing/typing.ts";
@@ -35,8 +30,6 @@ export class FileRecords implements Records {
     checksum: 0,
   });
   hasErrors = false;
-  /** Of all plain lines. */
-  fit: Fit | undefined;
   /** Behind all that was cut, if the reader knows it. */
   end: Mark | undefined;
   /** Start and end of each plain line. */
@@ -108,7 +101,7 @@ export class FileRecords implements Records {
   #toBatch(origin: FileOrigin): SourceBatch {
     const { name, metadata: common = [["file", name]], base, detected, positionAt } = origin;
     const { text, from, end } = this;
-    const { toRow, cells } = this.plain ?? {};
+    const { pattern, toRow, cells } = this.plain ?? {};
     const { name: table, shape } = this.label ?? {};
     const [others, lines, ends] = [
       this.#others,
@@ -117,7 +110,7 @@ export class FileRecords implements Records {
     ];
     const size = ends.at(-1) ?? 0;
     const isText = others.size < ends.length && text.isUtf8(0, size);
-    const content = isText ? text.decode(0, size) : text.view(0, size);
+    const content = isText && pattern !== "json" ? text.decode(0, size) : text.view(0, size);
     const payloads = others.size === 0
       ? undefined
       : new Map(others.entries().map(([index, { payload }]) => [index, payload]));
@@ -138,7 +131,7 @@ export class FileRecords implements Records {
           ? this.#rangesIn(content)
           : undefined,
         areLines: true,
-        fit: this.fit,
+        isUtf8: isText,
         ranges: new Uint32Array(this.#ranges),
         toRow,
         cells,

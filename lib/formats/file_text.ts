@@ -4,10 +4,10 @@ import { type Message, MessageError } from "../base/mod.ts";
 import {
   type CellReader,
   Layout,
-  type LayoutMatcher,
   quoteString,
   RecordError,
-  type Row,
+  type TextRow,
+  Utf8Text,
 } from "../model/record/mod.ts";
 import type { SkipReason } from "./skipped_rows.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
@@ -89,15 +89,16 @@ export function isListFormat(detected: string | undefined): boolean {
 }
 
 export type PlainLines = {
-  /** Sticky; for one character per byte. A line in UTF-8 that it matches whole is a valid record. */
-  readonly pattern: LinePattern;
+  /**
+   * Sticky; for one character per byte. A line in UTF-8 that it matches whole is a valid record. With `json`, any
+   * object or list on one line is, and the records stay bytes.
+   */
+  readonly pattern: LinePattern | "json";
   /** Returns false if later lines can belong to the record of this one. */
   readonly isWhole?: ((text: FileText, start: number, end: number) => boolean) | undefined;
   /** Without it, the line is the payload. */
-  readonly toRow?: (line: string) => Row;
+  readonly toRow?: (line: string) => TextRow;
   readonly cells?: CellReader | undefined;
-  /** For JSON. Lines that match its pattern need neither this one, nor a second match in a step. */
-  readonly matcher?: LayoutMatcher;
 };
 
 /** Consecutive parts of a text, with one character per byte. */
@@ -141,11 +142,10 @@ const UTF8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** A part of a file, in an encoding that extends ASCII. Lines end with LF, CRLF or CR. */
 export class FileText {
-  /** One character per byte, for searching. */
-  readonly chars: string;
   readonly isAscii: boolean;
-  /** `bytes`, but not as a Node Buffer, whose views are several times slower. */
-  readonly #plain: Uint8Array;
+  /** `bytes` for the scanner of JSON. Only ranges that `isUtf8` accepts may be decoded. */
+  readonly scanned: Utf8Text;
+  #chars: string | undefined;
   /** The first CR from `#returnFrom` on, and the first LF from `#newlineFrom` on. */
   #return = -1;
   #returnFrom = 0;
@@ -159,13 +159,17 @@ export class FileText {
     readonly ending: Ending,
     private readonly decoder?: TextDecoder,
   ) {
-    this.chars = bytes.toString("latin1");
     this.isAscii = isAscii(bytes);
-    this.#plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.scanned = Utf8Text.ofBytes(bytes);
+  }
+
+  /** One character per byte, for searching. */
+  get chars(): string {
+    return this.#chars ??= this.bytes.toString("latin1");
   }
 
   view(start: number, end: number): Uint8Array {
-    return this.#plain.subarray(start, end);
+    return this.scanned.bytes.subarray(start, end);
   }
 
   /** Where the line with `from` ends, without its line break; -1 if that is not known yet. */
@@ -222,7 +226,7 @@ export class FileText {
     if (this.isAscii || this.decoder) return this.isAscii;
     // One call for all complete lines costs less than one for each.
     if (this.#utf8End === undefined) {
-      const last = this.chars.lastIndexOf("\n") + 1;
+      const last = this.scanned.bytes.lastIndexOf(NEWLINE) + 1;
       this.#utf8End = isUtf8(this.view(0, last)) ? last : -1;
     }
     const isWhole = !isContinuation(this.bytes[start]) && !isContinuation(this.bytes[end]);

@@ -1,24 +1,14 @@
 /** Moves the fields of nested objects to the top, for the transform `flatten` and for the option of sources. */
 import { RECORD_LIMITS, STEP_LIMITS, type Work } from "../base/mod.ts";
-import {
-  cutNested,
-  cutRowYielding,
-  findLayout,
-  isLarge,
-  type Layout,
-  RecordError,
-  type Row,
-  toPrefix,
-  unitAt,
-} from "../model/record/mod.ts";
+import { type FieldValue, type Layout, Name, RecordError, type Row } from "../model/record/mod.ts";
 
 export const DEFAULT_SEPARATOR = "_";
 
 /** Gets each field of the result: its name, and the names that lead to it. Throws to refuse the name. */
 export type OnField = (name: string, parents: readonly string[], key: string) => void;
 
-export function isObjectAt({ nested, values }: Row, index: number): boolean {
-  return nested?.[index] !== undefined || unitAt(values[index] as string, 0) === OPEN_BRACE;
+export function isObjectAt(row: Row, index: number): boolean {
+  return row.openerAt(index) === OPEN_BRACE;
 }
 
 /** An object whose fields are being moved. */
@@ -26,7 +16,8 @@ type Level = {
   readonly row: Row;
   /** The beginning of the new names. */
   readonly start: string;
-  /** The new names, if they need not be made one by one. */
+  /** The names of the row and its new ones, if they need not be made one by one. */
+  readonly layout: Layout | undefined;
   readonly moved: Layout | undefined;
   readonly parents: readonly string[];
   next: number;
@@ -34,51 +25,52 @@ type Level = {
 
 const OPEN_BRACE = 0x7b;
 const FIELDS_PER_YIELD = 256;
-/** A long name is repeated for each field below it, so its copies are counted while they are made. */
-const MAX_SHARED_START_CHARS = 256;
 
 /** Lists and empty objects stay as they are. Throws RecordError. */
 export function* flattenRow(row: Row, separator: string, onField?: OnField): Work<Row> {
-  const levels: Level[] = [{ row, start: "", moved: row.layout, parents: [], next: 0 }];
-  const names: string[] = [];
-  const prefixes: string[] = [];
-  const values: string[] = [];
+  const layout = findLayout(row);
+  const levels: Level[] = [{ row, start: "", layout, moved: layout, parents: [], next: 0 }];
+  const names: Name[] = [];
+  const values: FieldValue[] = [];
   let chars = 0;
   for (let count = 1; levels.length > 0; count++) {
     if (count % FIELDS_PER_YIELD === 0) yield;
     const level = levels[levels.length - 1] as Level;
     const index = level.next++;
-    if (index === level.row.layout.names.length) {
+    if (index === level.row.keys.length) {
       levels.pop();
       continue;
     }
-    const key = level.row.layout.names[index] as string;
-    const value = level.row.values[index] as string;
-    const name = level.moved?.names[index] ?? level.start + key;
-    if (isObjectAt(level.row, index)) {
-      const nested = isLarge(value) ? yield* cutRowYielding(value) : cutNested(level.row, index);
-      if (nested?.values.length) {
-        checkDepth(levels.length);
-        levels.push(enter(level, key, nested, name + separator));
-        continue;
-      }
+    const key = level.layout?.keys[index] ?? level.row.nameAt(index);
+    const name = level.moved?.keys[index] ??
+      (levels.length === 1 ? key : new Name(level.start + key.text));
+    const nested = level.row.rowAt(index);
+    if (nested?.keys.length) {
+      checkDepth(levels.length);
+      levels.push(enter(level, key.text, nested, name.text + separator));
+      continue;
     }
-    onField?.(name, level.parents, key);
-    const prefix = level.moved?.prefixes[index] ?? toPrefix(name);
+    onField?.(name.text, level.parents, key.text);
     names.push(name);
-    prefixes.push(prefix);
-    values.push(value);
-    if ((chars += prefix.length + value.length + 1) <= RECORD_LIMITS.recordBytes) continue;
-    throw new RecordError(`the result is larger than ${RECORD_LIMITS.recordBytes} bytes`);
+    const isInIndex = level.row.index === row.index;
+    values.push(isInIndex ? level.row.fields[index] as FieldValue : level.row.textAt(index));
+    // A long name is repeated for each field below it, so its copies are counted while they are made.
+    if ((chars += name.prefix.length + 1) > RECORD_LIMITS.recordBytes) break;
   }
-  return { layout: findLayout(names, prefixes), values };
+  const flat = row.with(names, values);
+  if (flat.size <= RECORD_LIMITS.recordBytes + 1) return flat;
+  throw new RecordError(`the result is larger than ${RECORD_LIMITS.recordBytes} bytes`);
+}
+
+/** The names of a wide object are decoded between pauses. */
+function findLayout(row: Row): Layout | undefined {
+  return row.keys.length <= FIELDS_PER_YIELD ? row.layout : undefined;
 }
 
 function enter(outer: Level, key: string, row: Row, start: string): Level {
-  const isShared = outer.moved?.isShared && row.layout.isShared &&
-    start.length <= MAX_SHARED_START_CHARS;
-  const moved = isShared ? row.layout.nestedIn(start) : undefined;
-  return { row, start, moved, parents: [...outer.parents, key], next: 0 };
+  const layout = findLayout(row);
+  const moved = outer.moved?.isShared ? layout?.nestedIn(start) : undefined;
+  return { row, start, layout, moved, parents: [...outer.parents, key], next: 0 };
 }
 
 function checkDepth(depth: number): void {

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import {
   CellRows,
-  type Fields,
+  type JsonObject,
   quoteString,
   RecordError,
   RecordList,
@@ -112,7 +112,7 @@ export function splitLines(part: Buffer): string[] {
 
 /** Returns the line of an object with other values. `valueOf` returns JSON, or undefined to keep a value. */
 export function replaceValues(
-  { names, values }: Fields,
+  { names, values }: JsonObject,
   valueOf: (name: string) => string | undefined,
 ): string {
   const members = names.map((name, i) => `${quoteString(name)}:${valueOf(name) ?? values[i]}`);

@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
 import { doubtOf, type FormatOptions } from "./read_options.ts";
 import { MEMORY_LIMITS, STEP_LIMITS } from "../base/mod.ts";
-import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../model/record/mod.ts";
-import { advance, FileRecords } from "./file_records.ts";
+import { skipValueInLine } from "../model/record/mod.ts";
+import { advance, FileRecords, LARGE_BYTES } from "./file_records.ts";
 import {
   ContentError,
   cutMessage,
@@ -26,6 +26,12 @@ import type { LinePattern } from "./typing/pattern_chain.ts";
 const READ_BYTES = STEP_LIMITS.pushBytes / 4;
 const TAIL_BYTES = 8 * 1_024;
 const MAX_KEPT_BYTES = 4 * STEP_LIMITS.sourceRecordBytes;
+/** A longer match could overflow the stack. */
+const MAX_MATCHED_CHARS = 8_192;
+const NEWLINE = 0x0a;
+const RETURN = 0x0d;
+const OPEN_BRACKET = 0x5b;
+const OPEN_BRACE = 0x7b;
 const EMPTY = Buffer.alloc(0);
 const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
 
@@ -285,7 +291,6 @@ export class TextReader implements RecordReader {
     const { plain, label } = format;
     const records = new FileRecords(text, from, plain, label);
     const pattern = ending === "limit" ? undefined : plain?.pattern;
-    records.fit = pattern && fitOf(text, plain?.matcher);
     let [at, lineBreaks] = [0, from.lineBreaks];
     this.waitsFor = "";
     // A record of CSV repeats the names of the header, so it can be much larger than its row.
@@ -293,10 +298,11 @@ export class TextReader implements RecordReader {
     while (
       records.length < STEP_LIMITS.pushRecords && payloadBytes < STEP_LIMITS.sourceRecordBytes
     ) {
-      let plainEnd = records.fit === undefined ? -1 : plainEndAt(text, at, records.fit.pattern);
-      if (plainEnd < 0 && pattern !== undefined) {
-        if ((plainEnd = plainEndAt(text, at, pattern)) > 0) records.fit = undefined;
-      }
+      const plainEnd = pattern === "json"
+        ? jsonEndAt(text, at)
+        : pattern === undefined
+        ? -1
+        : plainEndAt(text, at, pattern);
       if (plainEnd > 0 && plain?.isWhole?.(text, at, plainEnd) !== false) {
         const end = text.nextLine(plainEnd);
         records.addPlain(at, plainEnd, end, ++lineBreaks);
@@ -436,11 +442,15 @@ export class TextReader implements RecordReader {
   }
 }
 
-/** That of the first line. Names that are not ASCII differ between `chars` and the payload. */
-function fitOf(text: FileText, matcher: LayoutMatcher | undefined): Fit | undefined {
-  const end = text.lineEnd(0);
-  const fit = end > 0 ? matcher?.find(text.chars.slice(0, end)) : undefined;
-  return fit?.layout.prefixes.every((prefix) => /^[ -~]+$/.test(prefix)) ? fit : undefined;
+/** As `plainEndAt`, for an object or a list. */
+function jsonEndAt(text: FileText, start: number): number {
+  const { scanned, scanned: { bytes } } = text;
+  const first = start < bytes.length ? bytes[start] : 0;
+  const end = first === OPEN_BRACE || first === OPEN_BRACKET ? skipValueInLine(scanned, start) : -1;
+  if (end < 0 || end === bytes.length || end - start > LARGE_BYTES) return -1;
+  // The LF of a CRLF can be in the next part.
+  const isLineEnd = bytes[end] === NEWLINE || (bytes[end] === RETURN && text.lineEnd(end) === end);
+  return isLineEnd && text.isUtf8(start, end) ? end : -1;
 }
 
 /** The end of the line at `start`, if it is complete and matches; else -1. */
@@ -449,7 +459,8 @@ function plainEndAt(text: FileText, start: number, pattern: LinePattern): number
   const end = first > 0x20 ? text.lineEnd(start) : -1;
   if (end < 0 || end === text.bytes.length || end - start > MAX_MATCHED_CHARS) return -1;
   pattern.lastIndex = start;
-  return pattern.test(text.chars) && pattern.lastIndex === end && text.isUtf8(start, end)
+  return pattern.test(text.chars, text.scanned) && pattern.lastIndex === end &&
+      text.isUtf8(start, end)
     ? end
     : -1;
 }

@@ -20,7 +20,7 @@ Deno.test("the fields that a reader has found are those of each line, whatever l
     for (let records; (records = await reader.read("final")).length > 0;) {
       const batch = toSourceBatch(records.toSourceRecords(origin));
       for (let i = 0; i < batch.length; i++, count++) {
-        const [line, object] = [lines[count]!, batch.objectAt(i)];
+        const [line, object] = [lines[count]!, JsonObject.parse(batch.utf8At(i)!)];
         assert.deepEqual([batch.textAt(i), batch.parts.failed.has(i)], [line, line === odd[1]]);
         if (object === undefined) continue;
         foundCount++;
@@ -28,7 +28,7 @@ Deno.test("the fields that a reader has found are those of each line, whatever l
         assert.deepEqual([object.names, object.get(name)], [scanned.names, scanned.get(name)]);
       }
     }
-    assert.deepEqual([count, foundCount > 3_000], [lines.length, name === "name"]);
+    assert.deepEqual([count, foundCount > 7_900], [lines.length, true]);
   }
 });
 
@@ -63,7 +63,7 @@ Deno.test("text, bytes and position of a line are right between any endings, cha
         assert.equal(`${position}`, `${sequence} ${crc32(bytes.subarray(0, Number(sequence)))}`);
         if (error !== undefined) continue;
         assert.equal(batch.textAt(i), `${line}`);
-        for (const text of batch.linesOf(i, i + 1) ?? []) assert.equal(text, `${line}\n`);
+        for (const text of batch.linesOf(i, i + 1) ?? []) assert.equal(`${text}`, `${line}\n`);
       }
     }
     assert.equal(count, lines.length);

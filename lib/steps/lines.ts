@@ -1,11 +1,18 @@
 import { Buffer } from "node:buffer";
-import { CellRows, isJson, type Lines, type RecordList, toJsonLines } from "../model/record/mod.ts";
+import {
+  ByteOutput,
+  CellRows,
+  isJson,
+  type Lines,
+  type RecordList,
+  toJsonLines,
+} from "../model/record/mod.ts";
 import { DONE, rejected, type StepResult, type StepStatus } from "./step.ts";
 import { warnOfTombstone } from "./tombstone.ts";
 
-const MAX_PARTS = 100;
 const NEWLINE = 0x0a;
 const NEWLINE_BYTES = Uint8Array.of(NEWLINE);
+const OUTPUT = new ByteOutput();
 
 export const NO_LINE = rejected("the payload has several lines and is not JSON");
 
@@ -34,12 +41,12 @@ function encodeCells(records: RecordList): Buffer | undefined {
 }
 
 function encode(parts: Lines): Buffer {
-  // Each part costs two calls of the runtime.
-  if (parts.length > MAX_PARTS) return Buffer.from(parts.join(""));
-  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
-  let at = 0;
-  for (const part of parts) at += bytes.write(part, at);
-  return bytes;
+  OUTPUT.clear();
+  for (const part of parts) {
+    if (typeof part === "string") OUTPUT.addText(part);
+    else OUTPUT.addPart(part, part.start, part.end);
+  }
+  return OUTPUT.copy();
 }
 
 /** The payload without newlines. JSON has them only between values, where they can be removed. */

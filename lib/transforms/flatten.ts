@@ -5,12 +5,10 @@ import type { OutputStream } from "../steps/step.ts";
 import { transform } from "../steps/define_step.ts";
 import {
   cachedByShape,
-  cutRow,
   type Field,
   type FieldType,
   FLATTENED,
-  joinRow,
-  type JsonObject,
+  JsonObject,
   type Layout,
   mapFields,
   NO_SHAPE,
@@ -47,7 +45,7 @@ export const FLATTEN = transform({
     const shapeOf = flatShapes(separator);
     const notes = new FlatNotes(separator);
     const toOutput: ToOutput = (record, object, flat) => {
-      const output = record.withPayload(object.withRow(flat));
+      const output = record.withPayload(new JsonObject(flat));
       output.adoptShape(notes.addTo(record.shape && shapeOf(record.shape)(object.row, flat)));
       return output;
     };
@@ -55,19 +53,20 @@ export const FLATTEN = transform({
       const { object, shape } = record;
       const row = shape === undefined ? object.row : withNullRows(object.row, shape, "");
       if (!notes.noteObjects(row)) {
-        if (!row.values.some((it) => it === "null" || it[0] === "{")) return [record];
+        if (!hasNull(row)) return [record];
         const output = record.withPayload(object);
         output.adoptShape(notes.addTo(shape));
         return [output];
       }
       if (record.isLarge) return flattenLarge(record, row, separator, toOutput);
       const flat = finish(flattenRow(row, separator));
-      if (!flat.layout.isShared) flat.layout.names.forEach(refuseRepeats());
+      if (flat.layout.hasRepeats) flat.layout.names.forEach(refuseRepeats());
       return [toOutput(record, object, flat)];
     });
   },
 });
 
+const SMALL_N = 0x6e;
 /** Later objects are not noted, as if field names were data. */
 const MAX_NOTED_OBJECTS = 1_000;
 
@@ -81,7 +80,7 @@ class FlatNotes {
   /** Returns whether the row has an object to flatten. */
   noteObjects(row: Row): boolean {
     let hasObject = false;
-    for (let i = 0; i < row.values.length; i++) {
+    for (let i = 0; i < row.keys.length; i++) {
       if (!isObjectAt(row, i)) continue;
       hasObject = true;
       const name = row.layout.names[i] as string;
@@ -99,6 +98,10 @@ class FlatNotes {
     this.#shapes.set(shape, noted);
     return noted;
   }
+}
+
+function hasNull(row: Row): boolean {
+  return row.keys.some((_, i) => row.openerAt(i) === SMALL_N);
 }
 
 type ToOutput = (record: StepRecord, object: JsonObject, flat: Row) => StepRecord;
@@ -145,18 +148,20 @@ function flattenShape(shape: Shape, separator: string): Shape {
 }
 
 /** A miss of a `lookup` gets null for each column. A sink with a key would otherwise keep those of the earlier row. */
-function withNullRows({ layout, values }: Row, shape: Shape, parent: string): Row {
-  const filled = values.map((value, i) => {
-    const path = parent + layout.names[i];
-    if (value[0] === "{" && shape[NULL_ROWS]?.keys().some((it) => it.startsWith(`${path}.`))) {
-      return joinRow(withNullRows(cutRow(value) as Row, shape, `${path}.`));
+function withNullRows(row: Row, shape: Shape, parent: string): Row {
+  const filled = row.fields.map((value, i) => {
+    const isNull = row.openerAt(i) === SMALL_N;
+    if (!isNull && !isObjectAt(row, i)) return value;
+    const path = parent + row.layout.names[i];
+    if (!isNull) {
+      const hasNullRow = shape[NULL_ROWS]?.keys().some((it) => it.startsWith(`${path}.`));
+      return hasNullRow ? withNullRows(row.rowAt(i) as Row, shape, `${path}.`) : value;
     }
-    if (value !== "null") return value;
     const { type, isFoundRow } = shape.fields.find(({ name }) => name === path) ?? {};
     if (isFoundRow && type?.kind === "object") return nullsOf(type);
     return shape[NULL_ROWS]?.get(path) ?? value;
   });
-  return { layout, values: filled };
+  return row.with(row.keys, filled);
 }
 
 function nullsOf(type: FieldType): string {

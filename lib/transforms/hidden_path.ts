@@ -1,6 +1,6 @@
 /** Finds a path that must be hidden in records that spell it differently, and refuses those that leave a doubt. */
 import { BoundedMap, tryParseJson } from "../base/mod.ts";
-import { type Layout, RecordError, type Row, valueIn } from "../model/record/mod.ts";
+import { findRest, type Layout, type Name, RecordError, type Row } from "../model/record/mod.ts";
 import { findStarts } from "../steps/column_entries.ts";
 import { isGenericName, isSimilarName } from "../steps/similar_names.ts";
 
@@ -22,6 +22,8 @@ type Substitutes = {
   readonly similar: readonly { readonly index: number; readonly isParent: boolean }[];
 };
 
+const OPEN_BRACKET = 0x5b;
+const OPEN_BRACE = 0x7b;
 const CACHED_NAMES = 2_000;
 const EMPTY_VALUE = /^(null|true|false|""|\{\s*\}|\[\s*\])$/;
 
@@ -40,16 +42,21 @@ export class HiddenPath {
     this.#isGeneric = isGenericName(path);
   }
 
-  /** See `Spell`. `rest` is the part of the path below this object. Throws RecordError. */
-  readonly spell = (row: Row, rest: string): readonly string[] | undefined => {
+  /** See `Spell`. `path` is the part below this object. Throws RecordError. */
+  readonly spell = (row: Row, path: Name): readonly string[] | undefined => {
+    if (row.indexOf(path) >= 0) return undefined;
+    const rest = path.text;
+    let hasParent = false;
+    for (let i = 0; i < row.keys.length && path.splits.length > 0; i++) {
+      if (findRest(row, i, path) === undefined) continue;
+      this.#checkParent(row, i, rest);
+      hasParent = true;
+    }
+    if (hasParent) return undefined;
     const { layout } = row;
-    if (layout.indexOf(rest) !== undefined) return undefined;
-    const branches = rest.includes(".") ? layout.findBranches(rest) : [];
-    for (const { index } of branches) this.#checkParent(row, index, rest);
-    if (branches.length > 0) return undefined;
     const { spellings, similar } = this.#substitutesIn(layout, rest);
     for (const { index, isParent } of similar) {
-      const value = valueIn(row, index);
+      const value = row.textAt(index);
       if (isParent ? !this.#lastName.test(value) : EMPTY_VALUE.test(value)) continue;
       throw this.#refuse(this.#above(rest) + layout.names[index]);
     }
@@ -74,10 +81,12 @@ export class HiddenPath {
 
   /** A path does not lead into a string, such as a JSON column of SQLite. */
   #checkParent(row: Row, index: number, rest: string): void {
-    const value = valueIn(row, index);
-    if (/^[[{]/.test(value) || EMPTY_VALUE.test(value)) return;
+    const opener = row.openerAt(index);
+    if (opener === OPEN_BRACE || opener === OPEN_BRACKET) return;
+    const value = row.textAt(index);
+    if (EMPTY_VALUE.test(value)) return;
     const hasJson = this.#lastName.test(value);
-    const parent = this.#above(rest) + row.layout.names[index];
+    const parent = this.#above(rest) + row.nameAt(index).text;
     if (!(hasJson || (this.rules.isColumn && rest === this.path)) || this.#isListed(parent)) return;
     throw new RecordError(
       `${parent} is ${

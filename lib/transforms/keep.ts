@@ -1,18 +1,12 @@
 import * as z from "zod";
-import type { Work } from "../base/mod.ts";
+import { finish, type Work } from "../base/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import {
-  checkListDepth,
-  cutNested,
-  cutRow,
-  findLayout,
-  isLarge,
-  itemsOf,
-  joinRow,
-  type JsonObject,
-  type Layout,
-  openerOf,
-  rewriteEntries,
+  type FieldKey,
+  type FieldValue,
+  JsonObject,
+  NameMap,
+  rewriteItems,
   type Row,
   type StepRecord,
   withOnlyFields,
@@ -41,159 +35,77 @@ export const KEEP = transform({
   },
   create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
-    const selection = new Selection(paths.map((path) => [path, path]));
     const found = new Set<string>();
-    const toOutput = (
-      record: StepRecord,
-      kept: JsonObject | string,
-      missing: MissingFields,
-    ): StepRecord => {
+    const selection = new Selection(paths.map((path) => [path, path]), found);
+    const toOutput = (record: StepRecord, kept: Row, missing: MissingFields): StepRecord => {
       for (const path of paths) missing.noteKept(path, found.has(path), record, paths);
-      return record.withPayload(kept);
+      return record.withPayload(new JsonObject(kept));
     };
     function* keepLarge(record: StepRecord, missing: MissingFields): OutputStream {
-      const text = yield* keepYielding(record.object.toString(), selection, found, 0);
-      yield toOutput(record, text ?? "{}", missing);
+      yield toOutput(record, yield* selection.keepIn(record.object.row), missing);
     }
     return reshapeEach(context, (shape) => withOnlyFields(shape, paths), (record, missing) => {
       if (record.isLarge) return keepLarge(record, missing);
-      const { object } = record;
-      return [toOutput(record, object.withRow(keepFields(object.row, selection, found)), missing)];
+      return [toOutput(record, finish(selection.keepIn(record.object.row)), missing)];
     });
   },
 });
 
-/** A field that stays whole, or whose value is reduced to `below`. */
-type KeptField = {
-  readonly index: number;
-  readonly isWhole: boolean;
-  readonly below: Selection | undefined;
-};
+const OPEN_BRACKET = 0x5b;
+const SMALL_N = 0x6e;
 
-/** What a selection keeps of the objects with one layout. */
-type Plan = { readonly fields: readonly KeptField[]; readonly layout: Layout };
+/** `path` ends at the field, which then stays whole. `below` has the paths that continue within it. */
+type Choice = { path?: string; below?: Selection };
 
-/** The paths that go on within a field. A name can contain dots, so only a record says where they are cut. */
+/** The paths that continue within an object. A name can contain dots, so only a record says where they are cut. */
 class Selection {
-  /** The paths, as they are written, by what is left of them. */
-  readonly #paths: ReadonlyMap<string, string>;
-  readonly #parents: ReadonlySet<string>;
-  /** The lengths of all names that can match. A new name need not be hashed to rule it out. */
-  readonly #lengths: ReadonlySet<number>;
-  readonly #below = new Map<string, Selection>();
-  readonly #plans = new WeakMap<Layout, Plan>();
+  #choices: NameMap<Choice> | undefined;
 
-  constructor(paths: readonly (readonly [rest: string, path: string])[]) {
-    this.#paths = new Map(paths);
-    this.#parents = new Set(
-      paths.flatMap(([rest]) => [...rest.matchAll(/\./g)].map(({ index }) => rest.slice(0, index))),
-    );
-    this.#lengths = new Set([...this.#paths.keys(), ...this.#parents].map(({ length }) => length));
-  }
+  /** `found` gets the paths that a record has had, as they are written. */
+  constructor(
+    private readonly paths: readonly (readonly [rest: string, path: string])[],
+    private readonly found: Set<string>,
+  ) {}
 
-  /** The path that ends at the field. */
-  pathTo(name: string): string | undefined {
-    return this.#paths.get(name);
-  }
-
-  below(name: string): Selection | undefined {
-    if (!this.#parents.has(name)) return undefined;
-    if (!this.#below.has(name)) {
-      const paths = [...this.#paths].filter(([rest]) => rest.startsWith(`${name}.`));
-      const rests = paths.map(([rest, path]) => [rest.slice(name.length + 1), path] as const);
-      this.#below.set(name, new Selection(rests));
+  *keepIn(row: Row): Work<Row> {
+    const choices = this.#choices ??= this.#listChoices();
+    const keys: FieldKey[] = [];
+    const fields: FieldValue[] = [];
+    for (let i = 0; i < row.keys.length; i++) {
+      const choice = row.lookUp(i, choices);
+      if (choice === undefined) continue;
+      const { path, below } = choice;
+      const inner = below && row.rowAt(i);
+      let kept: FieldValue | undefined;
+      if (below !== undefined) kept = yield* (inner ? below.keepIn(inner) : below.#keepAt(row, i));
+      if (path !== undefined) {
+        this.found.add(path);
+        kept = row.fields[i];
+      }
+      if (kept === undefined) continue;
+      keys.push(row.keys[i] as FieldKey);
+      fields.push(kept);
     }
-    return this.#below.get(name);
+    return row.with(keys, fields);
   }
 
-  /** Adds the paths that end at a field of `layout` to `found`. */
-  findPlan(layout: Layout, found: Set<string>): Plan {
-    return (layout.isShared && this.#plans.get(layout)) || this.#createPlan(layout, found);
+  /** Undefined for a value that cannot have fields. Null stays, since it reveals nothing. */
+  *#keepAt(row: Row, i: number): Work<string | undefined> {
+    const opener = row.openerAt(i);
+    if (opener !== OPEN_BRACKET) return opener === SMALL_N ? "null" : undefined;
+    return yield* rewriteItems(row.bytesAt(i), (item) => this.keepIn(item), "select");
   }
 
-  #createPlan(layout: Layout, found: Set<string>): Plan {
-    const fields: KeptField[] = [];
-    for (let index = 0; index < layout.names.length; index++) {
-      const name = layout.names[index] as string;
-      if (!this.#lengths.has(name.length)) continue;
-      const path = this.pathTo(name);
-      const below = this.below(name);
-      if (path !== undefined) found.add(path);
-      if (path !== undefined || below) fields.push({ index, isWhole: path !== undefined, below });
-    }
-    const plan = { fields, layout: selectNames(layout, fields) };
-    if (layout.isShared && plan.layout.isShared) this.#plans.set(layout, plan);
-    return plan;
-  }
-}
-
-function selectNames({ names, prefixes }: Layout, fields: readonly KeptField[]): Layout {
-  return findLayout(
-    fields.map(({ index }) => names[index] as string),
-    fields.map(({ index }) => prefixes[index] as string),
-  );
-}
-
-function keepFields(row: Row, selection: Selection, found: Set<string>): Row {
-  const { fields, layout } = selection.findPlan(row.layout, found);
-  const given = row.values;
-  const nested = new Array<Row | undefined>(fields.length);
-  const values = fields.map(({ index, isWhole, below }, i) => {
-    const value = given[index] as string;
-    if (below === undefined) return value;
-    const inner = isWhole ? undefined : cutNested(row, index);
-    if (inner !== undefined) return joinRow(nested[i] = keepFields(inner, below, found));
-    const part = keepBelow(value, below, found, 0);
-    return isWhole ? value : part;
-  });
-  if (values.every(isKept)) return { layout, values, nested };
-  const kept = fields.filter((_, i) => isKept(values[i]));
-  return { layout: selectNames(row.layout, kept), values: values.filter(isKept) };
-}
-
-function isKept(value: string | undefined): value is string {
-  return value !== undefined;
-}
-
-/** Undefined for a value that cannot have fields. Null stays, since it reveals nothing. */
-function keepBelow(
-  value: string,
-  selection: Selection,
-  found: Set<string>,
-  listDepth: number,
-): string | undefined {
-  const row = cutRow(value);
-  if (row !== undefined) return joinRow(keepFields(row, selection, found));
-  const items = itemsOf(value);
-  if (items === undefined) return value === "null" ? value : undefined;
-  checkListDepth(listDepth);
-  return `[${items.flatMap(({ text }) => keepBelow(text, selection, found, listDepth + 1) ?? [])}]`;
-}
-
-/** The form of `keepBelow` that yields. */
-function* keepYielding(
-  value: string,
-  selection: Selection,
-  found: Set<string>,
-  listDepth: number,
-): Work<string | undefined> {
-  const opener = isLarge(value) ? openerOf(value) : "";
-  if (opener === "[") {
-    checkListDepth(listDepth);
-    const list = yield* rewriteEntries(
-      value,
-      (item) => keepYielding(item, selection, found, listDepth + 1),
+  #listChoices(): NameMap<Choice> {
+    const choices = new Map<string, Choice>(this.paths.map(([rest, path]) => [rest, { path }]));
+    const parents = this.paths.flatMap(([rest]) =>
+      Array.from(rest.matchAll(/\./g), ({ index }) => rest.slice(0, index))
     );
-    return list.text;
+    for (const name of new Set(parents)) {
+      const paths = this.paths.filter(([rest]) => rest.startsWith(`${name}.`))
+        .map(([rest, path]) => [rest.slice(name.length + 1), path] as const);
+      choices.set(name, { ...choices.get(name), below: new Selection(paths, this.found) });
+    }
+    return new NameMap(choices);
   }
-  if (opener !== "{") return keepBelow(value, selection, found, listDepth);
-  const object = yield* rewriteEntries(value, function* (whole, key) {
-    const path = selection.pathTo(key);
-    const below = selection.below(key);
-    const part = below && (yield* keepYielding(whole, below, found, 0));
-    if (path === undefined) return part;
-    found.add(path);
-    return whole;
-  });
-  return object.text;
 }

@@ -1,5 +1,4 @@
 import {
-  joinRow,
   JsonObject,
   RecordError,
   type Row,
@@ -169,7 +168,7 @@ function createParse(rules: Rules, context: StepContext): PassStep {
       const parsed = parsePayload(input.text, payloadRule.formats, nowMs, values.warn);
       if (parsed instanceof Misfit) keepOrThrow(parsed, PAYLOAD, payloadRule);
       else if (typeof parsed === "string") record = input.withPayload(parsed);
-      else record = input.withPayload(JsonObject.ofRow(parsed));
+      else record = input.withPayload(new JsonObject(parsed));
     }
     if (fields.length === 0 || (payloadRule !== undefined && record === input)) return [record];
     const edits = fields.map(([path, rule]): FieldEdit => {
@@ -179,7 +178,7 @@ function createParse(rules: Rules, context: StepContext): PassStep {
         missing.note(path, true, record);
         const parsed = parseField(value, rule.formats, nowMs, values.warn);
         if (parsed instanceof Misfit) keepOrThrow(parsed, path, rule);
-        else if (merged === undefined) return typeof parsed === "string" ? parsed : joinRow(parsed);
+        else if (merged === undefined) return `${parsed}`;
         else if (typeof parsed !== "string") merged.push(parsed);
         return value;
       };

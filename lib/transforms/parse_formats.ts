@@ -1,7 +1,7 @@
 /** The formats of `parse`, and the choice among several. */
 import { formatValue } from "../base/config/mod.ts";
 import { EvaluationError, type Warn } from "../model/expressions/mod.ts";
-import { cutRow, type FieldType, quoteString, type Row, stringOf } from "../model/record/mod.ts";
+import { type FieldType, quoteString, Row, stringOf } from "../model/record/mod.ts";
 import { Misfit, notA } from "./misfit.ts";
 import { parseAccessLog, parseCsvList, parseLogfmt } from "./parse_lines.ts";
 import { syslogDetector, syslogParser } from "./parse_syslog.ts";
@@ -59,7 +59,7 @@ export function forMerge(format: Format): Format {
   const parse: Parser = (text, nowMs, warn) => {
     const parsed = format.parse(text, nowMs, warn);
     if (typeof parsed === "string") {
-      return cutRow(parsed) ?? notA("a JSON object, which merge needs", text);
+      return Row.parse(parsed) ?? notA("a JSON object, which merge needs", text);
     }
     const lineEnd = parsed instanceof Misfit ? text.search(/\r?\n/) : -1;
     return lineEnd < 0 ? parsed : parse(text.slice(0, lineEnd), nowMs, warn);

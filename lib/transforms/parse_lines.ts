@@ -3,7 +3,7 @@ import { Buffer, isUtf8 } from "node:buffer";
 import { PIPELINE_LIMITS, STEP_LIMITS, tryParseJson } from "../base/mod.ts";
 import { formatValue } from "../base/config/mod.ts";
 import { type Compiled, compileRegex } from "../model/expressions/mod.ts";
-import { findLayout, Layout, quoteString, type Row, toPrefix } from "../model/record/mod.ts";
+import { Layout, Name, quoteString, Row } from "../model/record/mod.ts";
 import { trySplitRow } from "../formats/csv/csv.ts";
 import { Misfit, notA } from "./misfit.ts";
 
@@ -32,7 +32,7 @@ export function regexParser(pattern: string): Compiled<(text: string) => Row | M
       const start = bounds[2 * group] ?? -1;
       return start < 0 ? "null" : quoteString(text.slice(start, bounds[2 * group + 1]));
     });
-    return { layout, values };
+    return Row.of({ layout, values });
   };
   return { ok: true, value };
 }
@@ -46,12 +46,12 @@ export function csvParser(
   columns: readonly string[],
   delimiter: string,
 ): (text: string) => Row | Misfit {
-  const prefixes = columns.map(toPrefix);
+  const layout = new Layout(columns);
   return (text) => {
     const cells = trySplitRow(text, delimiter, '"');
     if (typeof cells === "string") return new Misfit(() => cells);
     const values = cells.map(quoteString);
-    if (values.length === columns.length) return { layout: findLayout(columns, prefixes), values };
+    if (values.length === columns.length) return Row.of({ layout, values });
     return new Misfit(() => `the row has ${values.length} values for ${columns.length} columns`);
   };
 }
@@ -90,6 +90,7 @@ const ACCESS_LAYOUT = new Layout([
   "user_agent",
   "extra",
 ]);
+const HOST_LAYOUT = new Layout([...ACCESS_LAYOUT.names, "host"]);
 
 /** The common and the combined format of Apache and nginx, and Apache's `vhost_combined`. */
 export function parseAccessLog(text: string): Row | Misfit {
@@ -119,8 +120,8 @@ export function parseAccessLog(text: string): Row | Misfit {
     valueOf(match[14]),
     valueOf(match[15]),
   ];
-  if (host === undefined) return { layout: ACCESS_LAYOUT, values };
-  return { layout: ACCESS_LAYOUT.with("host"), values: [...values, `"${host.trimEnd()}"`] };
+  if (host === undefined) return Row.of({ layout: ACCESS_LAYOUT, values });
+  return Row.of({ layout: HOST_LAYOUT, values: [...values, `"${host.trimEnd()}"`] });
 }
 
 /** A user's name can have spaces, so the pattern alone also takes lines with more fields in front. */
@@ -205,7 +206,7 @@ export function parseLogfmt(text: string, accepts: "words" | "pairs"): Row | Mis
     values.set(key, value === undefined ? values.get(key) ?? "true" : quoteString(value));
   }
   if (!hasValue) return notA("logfmt: it has no key=value", text);
-  return { layout: findLayout([...values.keys()]), values: [...values.values()] };
+  return Row.ofNames([...values.keys()].map(Name.of), [...values.values()]);
 }
 
 function unquote(text: string): string {

@@ -1,7 +1,7 @@
 /** Makes a row of a syslog message, or of a line of a file such as /var/log/syslog. */
 import type { SyslogMessage } from "../formats/syslog/message.ts";
 import { parseSyslog } from "../formats/syslog/syslog.ts";
-import { findLayout, type Row } from "../model/record/mod.ts";
+import { Name, Row } from "../model/record/mod.ts";
 import { type Misfit, notA } from "./misfit.ts";
 
 type Parser = (text: string, nowMs: number) => Row | Misfit;
@@ -31,5 +31,5 @@ export function syslogDetector(zone: string | undefined): Parser {
 
 function toRow(message: SyslogMessage): Row {
   const values = Object.values(message).map((value) => JSON.stringify(value));
-  return { layout: findLayout(Object.keys(message)), values };
+  return Row.ofNames(Object.keys(message).map(Name.of), values);
 }

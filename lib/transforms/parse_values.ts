@@ -1,4 +1,4 @@
-import { cutValidRow, hasJsonError, isJson, type Row } from "../model/record/mod.ts";
+import { isJson, Row } from "../model/record/mod.ts";
 import { type Misfit, notA } from "./misfit.ts";
 
 const BOOLEANS: ReadonlyMap<string, string> = new Map([
@@ -26,9 +26,11 @@ export function parseJson(text: string): string | Misfit {
   return notA("JSON", text);
 }
 
-/** Parses text of which much is not JSON. */
+/** Parses text of which much is not JSON. An object loses the space between its fields. */
 export function detectJson(text: string): Row | string | Misfit {
-  return cutValidRow(text) ?? (hasJsonError(text) ? notA("JSON", text) : text);
+  const json = parseJson(text);
+  const row = typeof json === "string" ? Row.parse(json) : undefined;
+  return row?.with(row.keys, row.fields) ?? json;
 }
 
 /** All digits are kept. */

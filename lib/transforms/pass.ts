@@ -43,7 +43,7 @@ export type PassOutcome =
 /** In steps of expressions: the least that a record costs, and the work between two looks at the clock. */
 const [RECORD_STEPS, CLOCK_STEPS] = [20, 4_000];
 
-/** An output that was larger at any step is compacted, since its text can be a slice of that form. */
+/** An output that was larger at any step is compacted, since it can keep the bytes of that form. */
 const COMPACTED_BYTES = 2 * KIB;
 
 /** Growth that needs no reservation, and the factor by which a reservation exceeds the growth so far. */

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { REMOVE_VALUE } from "../model/record/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import { fields } from "../steps/options/schema.ts";
 import { checkFields } from "../steps/options/field_paths.ts";
@@ -27,7 +28,7 @@ letter if it has one with a [similar name](../masking.md#similar-names) in its p
   create: (options, context) =>
     hideFields({
       names: hiddenNamesOf(options),
-      edit: () => undefined,
+      edit: REMOVE_VALUE,
       editsKeys: false,
     }, context),
 });

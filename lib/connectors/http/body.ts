@@ -18,11 +18,7 @@ import { FileError } from "../../formats/file_text.ts";
 import { JSON_FORMATS } from "../../formats/formats.ts";
 import type { FileRecord } from "../../formats/input.ts";
 import type { ReadOptions } from "../../formats/record_reader.ts";
-import {
-  describeJsonErrorYielding,
-  isJsonYielding,
-  itemsYielding,
-} from "../../model/record/mod.ts";
+import { describeJsonError, isJson, itemsYielding } from "../../model/record/mod.ts";
 import type { Slices } from "../../steps/in_slices.ts";
 import { isEncoding } from "../../steps/options/schema.ts";
 import { charsetOf, findCharsetConflict } from "./charset.ts";
@@ -192,7 +188,7 @@ export function toRequestError(error: unknown): unknown {
 function* splitJson(text: string, hasLines: boolean): Work<string[]> {
   const limit = RECORD_LIMITS.batchRecords + 1;
   const trimmed = text.trim();
-  if ((!hasLines || trimmed.includes("\n")) && (yield* isJsonYielding(trimmed))) {
+  if ((!hasLines || trimmed.includes("\n")) && isJson(trimmed)) {
     return trimmed.startsWith("[") ? (yield* itemsYielding(trimmed, limit)).texts : [trimmed];
   }
   const payloads: string[] = [];
@@ -200,14 +196,12 @@ function* splitJson(text: string, hasLines: boolean): Work<string[]> {
     yield;
     if (line === undefined) continue;
     const payload = line.text.trim();
-    if (yield* isJsonYielding(payload)) {
+    if (isJson(payload)) {
       if (payloads.push(payload) < limit) continue;
       break;
     }
     const isOneValue = !hasLines && payloads.length === 0;
-    const error = isOneValue
-      ? yield* describeJsonErrorYielding(text)
-      : yield* describeJsonErrorYielding(line.text, line.number);
+    const error = isOneValue ? describeJsonError(text) : describeJsonError(line.text, line.number);
     const hint = JSON_START.test(trimmed) ? "" : "; send text with Content-Type: text/plain";
     throw new RequestError(400, `the body is not JSON: ${error}${hint}`);
   }

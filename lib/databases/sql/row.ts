@@ -3,7 +3,6 @@ import {
   cachedByShape,
   type Field,
   type JsonObject,
-  type Layout,
   type RecordList,
   type Shape,
   type StepRecord,
@@ -17,7 +16,6 @@ export type RowKind = {
   /** Of its fields. Consecutive rows share the list if it is the same. */
   readonly names: readonly string[];
   readonly shape: Shape | undefined;
-  readonly layout: Layout | undefined;
   /** It comes from the log of another database, and the sink has `deletes`. */
   readonly isChange: boolean;
 };
@@ -65,7 +63,7 @@ export class Row {
   }
 
   get object(): JsonObject {
-    return this.fields ?? this.kind.payloads.objectAt(this.index, this.kind.layout);
+    return this.fields ?? this.kind.payloads.objectAt(this.index);
   }
 
   /** True only if it has the same table, fields and shape. */
@@ -89,9 +87,9 @@ export class Payloads {
 
   constructor(readonly records: RecordList) {}
 
-  objectAt(index: number, layout: Layout | undefined): JsonObject {
+  objectAt(index: number): JsonObject {
     if (index === this.#index && this.#object !== undefined) return this.#object;
-    this.#object = this.records.at(index).objectWith(layout);
+    this.#object = this.records.at(index).object;
     this.#index = index;
     return this.#object;
   }

@@ -88,12 +88,11 @@ export function* toRows(
       const error = ofTable ?? rules.checkNames(names, adviceOf(mode));
       if (error !== undefined) throw new RecordError(error);
     }
-    const { layout } = object;
     const isChange = deletes && (shape?.table !== undefined || record.change.lsn !== undefined);
     if (isChange) transactions[index] = record.transaction;
     const isLike = last?.names === names && last.op === op && last.shape === shape &&
-      last.layout === layout && last.isChange === isChange;
-    const kind = isLike ? last : { payloads, table, op, names, shape, layout, isChange };
+      last.isChange === isChange;
+    const kind = isLike ? last : { payloads, table, op, names, shape, isChange };
     if (!isLike) lastKinds.set(table, kind);
     const hasKey = op === "upsert" && !(deletes && shape?.table?.isOutdated);
     return new Row(

@@ -1,12 +1,6 @@
 /** JSON values in a file: one per line, indented over several lines, or as the items of an array. */
 import { Buffer } from "node:buffer";
-import { finish, STEP_LIMITS } from "../../base/mod.ts";
-import {
-  isJsonYielding,
-  LayoutMatcher,
-  MAX_MATCHED_CHARS,
-  RecordError,
-} from "../../model/record/mod.ts";
+import { isJson, RecordError } from "../../model/record/mod.ts";
 import {
   type Cut,
   cutAt,
@@ -18,27 +12,21 @@ import {
   type PlainLines,
   type RecordFormat,
 } from "../file_text.ts";
-import { JsonPattern } from "./json_pattern.ts";
 import { quoteNotFinite } from "./not_finite.ts";
-import type { LinePattern } from "../typing/pattern_chain.ts";
 
 /** When an array at the start of a file is a list of records, and not one record. */
 export type ArrayRule = "never" | "several_lines" | "whole_file";
 
 const NO_VALUE_END: Incomplete = { waitsFor: "the end of the JSON value" };
 const BYTE_ORDER_MARK = "\xef\xbb\xbf";
-
-/** Matching it costs a quarter of parsing the line. */
-const PLAIN: PlainLines = { pattern: new JsonPattern() };
+const PLAIN: PlainLines = { pattern: "json" };
 
 export function jsonValues(rule: ArrayRule): DetectFormat {
   return (head, detected) => {
     const first = skip(/[ \t\r\n]*/y, head, 0);
     const isArray = detected === undefined ? startsWithList(head, first, rule) : detected === "[";
     if (isArray === undefined) return undefined;
-    return isArray
-      ? listFormat(first + 1)
-      : { start: 0, detected: "", cut: cutLine, plain: { ...PLAIN, matcher: new LayoutMatcher() } };
+    return isArray ? listFormat(first + 1) : { start: 0, detected: "", cut: cutLine, plain: PLAIN };
   };
 }
 
@@ -62,7 +50,7 @@ function listFormat(start: number): RecordFormat {
 export const ITEM_LINES: DetectFormat = (): RecordFormat => ({
   start: 0,
   detected: LIST_ITEMS,
-  plain: { ...PLAIN, matcher: new LayoutMatcher() },
+  plain: PLAIN,
   cut: cutItemLine,
 });
 
@@ -191,15 +179,14 @@ function scanValue({ bytes }: FileText, first: number): number | "invalid" | "in
 
 /** The value as it is written, but with `NaN` and the infinities as strings. Throws RecordError if it is not JSON. */
 function toPayload(text: FileText, start: number, end: number, isItem = false): Uint8Array {
-  const isPlain = end > start && end - start <= MAX_MATCHED_CHARS &&
-    skip(PLAIN.pattern, text, start) === end;
-  if (isPlain && text.isUtf8(start, end)) return text.view(start, end);
+  if (text.isUtf8(start, end) && isJson(text.scanned.part(start, end))) {
+    return text.view(start, end);
+  }
   const written = text.decode(start, end);
   const json = quoteNotFinite(written) ?? written;
   try {
-    // Parsing a large value takes many times its size in memory, so that only names the error.
-    const isLarge = json.length > STEP_LIMITS.unpausedParseChars;
-    if (!isLarge || !finish(isJsonYielding(json))) JSON.parse(json);
+    // Parsing takes many times the size of a value in memory, so it only names the error.
+    if (!isJson(json)) JSON.parse(json);
   } catch (error) {
     if (!isItem && !/^\s*(\{|\[\s*["[{])/.test(json)) {
       throw new RecordError({
@@ -210,7 +197,7 @@ function toPayload(text: FileText, start: number, end: number, isItem = false): 
     const cause = (error as Error).message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, "");
     throw new RecordError(`is not valid JSON: ${cause[0]?.toLowerCase()}${cause.slice(1)}`);
   }
-  return json === written && text.isUtf8(start, end) ? text.view(start, end) : Buffer.from(json);
+  return Buffer.from(json);
 }
 
 /** Valid JSON on one line. Numbers and strings stay as they are written. */
@@ -229,7 +216,7 @@ function compact(json: Uint8Array): Uint8Array {
 }
 
 /** Behind what the sticky `pattern` matches at `from`. */
-function skip(pattern: LinePattern, { chars }: FileText, from: number): number {
+function skip(pattern: RegExp, { chars }: FileText, from: number): number {
   pattern.lastIndex = from;
   return pattern.test(chars) ? pattern.lastIndex : from;
 }

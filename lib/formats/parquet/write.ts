@@ -8,12 +8,11 @@ import { yieldToIo } from "../../base/wait.ts";
 import {
   CellRows,
   checkWidth,
-  type Fields,
   itemsOf,
-  LayoutMatcher,
   measureJson,
   membersOf,
   RecordError,
+  Row,
   type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
@@ -48,7 +47,6 @@ const CODECS = { none: "UNCOMPRESSED", snappy: "SNAPPY", gzip: "GZIP", zstd: "ZS
 
 export class ParquetEncoder implements Encoder {
   readonly #columns: Columns;
-  readonly #matcher = new LayoutMatcher();
 
   /** The names in `types` that no record has had. */
   readonly #unseen: Set<string>;
@@ -73,7 +71,8 @@ export class ParquetEncoder implements Encoder {
     refuseArrayBounds(shape, "Parquet");
     const marked = this.#markJsonNulls(record);
     const line = hasQuotients(shape) ? this.#roundQuotients(marked ?? record.text, shape) : marked;
-    const { names, values } = this.#fieldsOf(line ?? record.text);
+    const { layout: { names }, values } = (line === undefined ? record.findRow() : undefined) ??
+      rowOf(line ?? record.text);
     this.#columns.add(names, values, shape);
     if (this.#unseen.size > 0) this.#noteSeen(names, record);
     return line;
@@ -140,7 +139,7 @@ export class ParquetEncoder implements Encoder {
         }
       } else {
         for (const line of splitLines(part)) {
-          file.add(this.#fieldsOf(line), line.length);
+          file.add(rowOf(line), line.length);
           if (file.isGroupFull) yield await file.writeGroup();
         }
       }
@@ -151,12 +150,12 @@ export class ParquetEncoder implements Encoder {
     if (file.hasOpenGroup) yield await file.writeGroup();
     yield file.finish(pathTypes);
   }
+}
 
-  #fieldsOf(text: string): Fields {
-    const fields = this.#matcher.cut(text);
-    if (fields === undefined) throw new RecordError("the payload is not a JSON object");
-    return fields;
-  }
+function rowOf(text: string): Row {
+  const row = Row.parse(text);
+  if (row === undefined) throw new RecordError("the payload is not a JSON object");
+  return row;
 }
 
 class OutputFile {
@@ -221,7 +220,7 @@ class OutputFile {
   }
 
   /** `length`: that of the row's JSON. */
-  add({ names, values }: Fields, length: number): void {
+  add({ layout: { names }, values }: Row, length: number): void {
     this.#groupChars += length;
     if (names !== this.#names) {
       this.#names = names;

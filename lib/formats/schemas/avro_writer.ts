@@ -1,7 +1,7 @@
 /** Turns JSON text into Avro's binary encoding. A value is written exactly, or refused. */
 import { Buffer } from "node:buffer";
 import { jsonText } from "../../model/expressions/mod.ts";
-import { type Fields, fieldsOf, LayoutMatcher } from "../../model/record/mod.ts";
+import { Row } from "../../model/record/mod.ts";
 import { bytesOfInteger } from "../../model/values/mod.ts";
 import {
   type AvroDecimal,
@@ -164,11 +164,9 @@ function collectionWriter(kind: "array" | "map", write: Write): Write {
 function recordWriter(type: AvroRecord, known: Known): Write {
   const { fields } = type;
   const indexes = new Map(fields.map(({ name }, i) => [name, i]));
-  // The pattern of nested values is slow to compile, and a schema can have many records.
-  const matcher = fields.every(({ type }) => isFlat(type)) ? new LayoutMatcher() : undefined;
   /** The last names that were those of the fields, in their order. */
   let ownNames: readonly string[] | undefined;
-  const arrange = ({ names, values }: Fields): readonly (string | undefined)[] => {
+  const arrange = ({ layout: { names }, values }: Row): readonly (string | undefined)[] => {
     if (names === ownNames) return values;
     const arranged = new Array<string | undefined>(fields.length);
     let isInOrder = true;
@@ -184,9 +182,7 @@ function recordWriter(type: AvroRecord, known: Known): Write {
   const writers: Write[] = [];
   const write: Write = (json, output, state) => {
     checkDepth(++state.depth);
-    const values = arrange(
-      (matcher ? matcher.cut(json) : fieldsOf(json)) ?? fail(json, "an object"),
-    );
+    const values = arrange(Row.parse(json) ?? fail(json, "an object"));
     for (let i = 0; i < fields.length; i++) {
       const [field, value] = [fields[i] as AvroField, values[i]];
       try {
@@ -202,11 +198,6 @@ function recordWriter(type: AvroRecord, known: Known): Write {
   known.set(type, write);
   for (const field of fields) writers.push(compile(field.type, known));
   return write;
-}
-
-function isFlat(type: AvroType): boolean {
-  if (type.kind === "union") return type.branches.every(isFlat);
-  return !["record", "array", "map", "json"].includes(type.kind);
 }
 
 function writeDefault(field: AvroField, write: Write, output: ByteWriter, state: State): void {

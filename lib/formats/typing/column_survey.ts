@@ -1,6 +1,6 @@
 /** Finds the type of a column: each value rules out the readings that it does not fit. */
 import type { Message } from "../../base/mod.ts";
-import { type FieldType, valuePattern } from "../../model/record/mod.ts";
+import type { FieldType } from "../../model/record/mod.ts";
 import { isNotFinite } from "../../model/values/mod.ts";
 import type { Family } from "../../steps/plan/facts.ts";
 import { quote } from "../file_text.ts";
@@ -11,6 +11,11 @@ import { StrayValues } from "./stray_values.ts";
 import { ambiguous, CODE, type Notation, SET_MARK, SET_ORDER, TextClues } from "./text_clues.ts";
 import { TimeReading } from "./time_reading.ts";
 import type { Cell, KnownCell, TypingOptions } from "./typing.ts";
+
+/** A value that is neither an object nor a list. */
+const JSON_SCALAR =
+  String.raw`"[^"\\\0-\x1f]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[^"\\\0-\x1f]*)*"|` +
+  String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|null|true|false`;
 
 export const STRING: FieldType = { kind: "string" };
 
@@ -145,7 +150,7 @@ export class ColumnSurvey {
   get jsonPattern(): string | undefined {
     if (this.#hasNested) return undefined;
     if (this.#needsAllValues) return NO_MATCH;
-    if (this.#readings?.length === 0) return valuePattern(0);
+    if (this.#readings?.length === 0) return JSON_SCALAR;
     const [{ family, pattern } = { family: undefined, pattern: NO_MATCH }] = this.#readings ?? [];
     const values = family === "boolean"
       ? "true|false"

@@ -1,13 +1,6 @@
 /** The option `flatten`: the fields of nested objects become columns, before they get their types. */
 import { finish, STEP_LIMITS } from "../../base/mod.ts";
-import {
-  cutRow,
-  type Field,
-  joinRow,
-  membersOf,
-  quoteString,
-  type Shape,
-} from "../../model/record/mod.ts";
+import { type Field, membersOf, quoteString, Row, type Shape } from "../../model/record/mod.ts";
 import { ContentError, quote } from "../file_text.ts";
 import { DEFAULT_SEPARATOR, flattenRow } from "../flat_fields.ts";
 import type { Reshaping } from "./reshaped_objects.ts";
@@ -50,10 +43,10 @@ export class FlatColumns {
   };
 
   #flatten(json: string): string {
-    const row = cutRow(json);
+    const row = Row.parse(json);
     if (row === undefined) return json;
     const names = this.options.addsNulls ? new Set<string>() : undefined;
-    const flat = joinRow(finish(flattenRow(row, this.#separator, (name, parents, key) => {
+    const flat = String(finish(flattenRow(row, this.#separator, (name, parents, key) => {
       this.#claim(name, parents, key);
       names?.add(name);
     })));

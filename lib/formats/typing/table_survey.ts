@@ -6,7 +6,6 @@ import {
   membersOf,
   type Shape,
   stringOf,
-  valuePattern,
 } from "../../model/record/mod.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { widen } from "../../model/values/mod.ts";
@@ -14,7 +13,7 @@ import { ContentError } from "../file_text.ts";
 import { ColumnSurvey, STRING, type TableMarks, type Verdict } from "./column_survey.ts";
 import { type KeptColumn, type KeptTable, withKeptType } from "./kept_types.ts";
 import { ColumnNames } from "./names.ts";
-import { PatternChain } from "./pattern_chain.ts";
+import { ANY_JSON, PatternChain } from "./pattern_chain.ts";
 import { literalPattern } from "./reading.ts";
 import type { Notation } from "./text_clues.ts";
 import type {
@@ -148,9 +147,12 @@ export class TableSurvey {
       },
       knownLines: () => {
         if (last.length === 0 || last.length > MAX_PATTERN_FIELDS) return known;
-        const fields = last.map(([prefix, { jsonPattern = valuePattern(2) }], i) =>
-          `${i === 0 ? "\\{" : ", ?"}${literalPattern(prefix)}(?:${jsonPattern})(?=[,}])`
-        );
+        const fields = last.flatMap(([prefix, { jsonPattern }], i) => {
+          const name = (i === 0 ? "\\{" : ", ?") + literalPattern(prefix);
+          return jsonPattern === undefined
+            ? [name, ANY_JSON] as const
+            : `${name}(?:${jsonPattern})(?=[,}])`;
+        });
         last = [];
         return known = new PatternChain([...fields, "\\}"]);
       },

@@ -33,10 +33,7 @@ export function compileFieldRead(node: ASTNode, scope: Scope, select: Program): 
 export function compileFieldTest(node: ASTNode, scope: Scope, test: Program): Program {
   const names = findPath(node, scope)?.names ?? [];
   if (names.length === 0) return test;
-  return (context) => {
-    const value = context.celRecord.findJsonField(names);
-    return value === undefined ? test(context) : value !== ABSENT;
-  };
+  return (context) => context.celRecord.hasJsonField(names) ?? test(context);
 }
 
 /** Undefined unless `node` is `record.json`, followed only by constant names. */

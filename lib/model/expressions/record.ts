@@ -28,6 +28,8 @@ export type ConditionRecord = {
   readonly json: unknown;
   /** The value at `path` in `json`, at less cost. Undefined says nothing. */
   findField?(path: readonly string[]): unknown;
+  /** Whether `json` has a value at `path`. Undefined says nothing. */
+  hasField?(path: readonly string[]): boolean | undefined;
   /** The JSON at `path`, without white space. Undefined says nothing. */
   findText?(path: readonly string[]): string | undefined;
   readonly metadata: ReadonlyMap<string, string>;
@@ -112,6 +114,12 @@ export class CelRecord {
   findJsonField(path: readonly string[]): unknown {
     this.#chargeJson();
     return this.#record.findField?.(path);
+  }
+
+  /** See `ConditionRecord.hasField`. */
+  hasJsonField(path: readonly string[]): boolean | undefined {
+    this.#chargeJson();
+    return this.#record.hasField?.(path);
   }
 
   /** Call it for a list or map of the payload. */

@@ -1,4 +1,3 @@
-import { InvalidJsonError, openerOf, scanEntries } from "./json/scan.ts";
 import { RecordError, type StepRecord } from "./record.ts";
 
 /** The limit is above the columns of every target, since a null field needs none. */
@@ -7,19 +6,10 @@ const LEAST_FIELD_BYTES = '"":0,'.length;
 
 /** Throws RecordError for a record that is too wide for a row. A sink cannot pause while it takes a record apart. */
 export function checkWidth(record: StepRecord): void {
-  if (record.size < MAX_FIELDS * LEAST_FIELD_BYTES || !hasTooManyFields(record.text)) return;
+  if (record.size < MAX_FIELDS * LEAST_FIELD_BYTES) return;
+  // The sink reports invalid JSON itself.
+  if ((record.findRow()?.keys.length ?? 0) <= MAX_FIELDS) return;
   throw new RecordError(
     `the record has more than ${MAX_FIELDS} fields, which is the limit for a row; select some with \`keep\``,
   );
-}
-
-function hasTooManyFields(text: string): boolean {
-  try {
-    return openerOf(text) === "{" &&
-      !scanEntries(text).filter(Boolean).drop(MAX_FIELDS).next().done;
-  } catch (error) {
-    // The sink reports invalid JSON itself.
-    if (error instanceof InvalidJsonError) return false;
-    throw error;
-  }
 }

@@ -9,7 +9,8 @@
  */
 export * from "./annotation.ts";
 export { addLines } from "./cells/batch_cells.ts";
-export { ByteOutput, copyRange } from "./cells/byte_output.ts";
+export { ByteOutput, copyRange } from "./bytes/byte_output.ts";
+export { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
 export * from "./cells/cell_reader.ts";
 export * from "./cells/cell_rows.ts";
 export { JsonCells } from "./cells/json_cells.ts";
@@ -19,28 +20,25 @@ export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
 export { hasFloatsAt } from "./float_fields.ts";
-export { checkListDepth, type Edit, type RenameOutcome } from "./json/changes.ts";
-export { cutNested, cutRow, cutRowYielding, cutValidRow } from "./json/cut_row.ts";
-export * from "./json/find_error.ts";
-export * from "./json/large_json.ts";
-export { JsonObject } from "./json/json_object.ts";
-export { Layout, toPrefix } from "./json/layout.ts";
 export {
-  type Fields,
-  fieldsOf,
-  type Fit,
-  LayoutMatcher,
-  MAX_MATCHED_CHARS,
-} from "./json/layout_matcher.ts";
-export { findLayout } from "./json/layout_tree.ts";
-export { joinRow, type Row, valueIn } from "./json/row.ts";
-export * from "./json/scan.ts";
-export { valuePattern } from "./json/valid_value.ts";
+  type Edit,
+  findRest,
+  REMOVE_VALUE,
+  type RenameOutcome,
+  rewriteItems,
+} from "./json/changes.ts";
+export { type Entry, itemsOf, itemsYielding, membersOf, scanEntries } from "./json/entries.ts";
+export { JsonObject } from "./json/json_object.ts";
+export * from "./json/json_text.ts";
+export { Layout } from "./json/layout.ts";
+export { Name, NameMap } from "./json/name.ts";
+export { type FieldKey, type FieldValue, joinRow, Row, type TextRow } from "./json/row.ts";
+export { skipValueInLine } from "./json/scan.ts";
 export { checkWidth } from "./check_width.ts";
 export { countOutputs, describeGrowth, growthOf, Outputs, outputsOf } from "./outputs.ts";
 export { ENVELOPE_BYTES, RecordError, StepRecord } from "./record.ts";
 export * from "./record_id.ts";
-export { type Lines, type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
+export { type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
 export {
   DONE,
   type InnerStep,

@@ -1,35 +1,35 @@
-/** The outputs of a pass, while they wait for the next stage: their payloads as lines of a few strings. */
-import { DELIVERY_LIMITS } from "../../base/mod.ts";
+/** The outputs of a pass, while they wait for the next stage: their payloads as lines of a few buffers. */
+import { Buffer } from "node:buffer";
+import { DELIVERY_LIMITS, KIB } from "../../base/mod.ts";
+import { ByteOutput } from "./bytes/byte_output.ts";
+import { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
-import type { Layout } from "./json/layout.ts";
 import type { StepRecord } from "./record.ts";
-import { type Lines, type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
+import { type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
 import type { Result, StepResult } from "./result.ts";
 import type { Shape } from "./shape.ts";
 
-/** V8 moves a larger string out of the young generation, where it stays until a major collection. */
-const PAGE_CHARS = 16 * 1_024;
+const PAGE_BYTES = 64 * KIB;
+const NEWLINE = 0x0a;
 const UNCHANGED = -1;
+/** The page that is being written, and its writer. A pass that needs it ends the page of the one before. */
+const NEXT_PAGE = new ByteOutput();
+let pageOwner: Outputs | undefined;
 
 /** Consecutive outputs with a new payload, from `first` on. */
-type Page = { readonly text: string; readonly first: number; readonly isLines: boolean };
-
-/** What consecutive outputs share. */
-type Form = { readonly layout: Layout | undefined; readonly shape: Shape | undefined };
+type Page = { readonly text: Utf8Text; readonly first: number; readonly isLines: boolean };
 
 export class Outputs implements RecordOrigin<StepRecord> {
   /** By output: the position of its input, its page or `UNCHANGED`, and its end in that. */
   readonly #positions: number[] = [];
   readonly #pageNumbers: number[] = [];
   readonly #ends: number[] = [];
-  readonly #forms: Form[] = [];
+  readonly #shapes: (Shape | undefined)[] = [];
   readonly #indexes: number[] = [];
   readonly #sizes: number[] = [];
   readonly #pages: Page[] = [];
-  /** The payloads of the next page. */
-  #texts: string[] = [];
-  #chars = 0;
-  #form: Form = { layout: undefined, shape: undefined };
+  /** The first output in `NEXT_PAGE`. */
+  #firstOpen = 0;
   #list: RecordList | undefined;
 
   constructor(private readonly inputs: RecordList) {}
@@ -38,23 +38,24 @@ export class Outputs implements RecordOrigin<StepRecord> {
   add(position: number, input: StepRecord, result: StepResult): StepResult {
     if (result.kind !== "outputs" || result.records.length !== 1) return result;
     const output = result.records[0] as StepRecord;
+    let { size } = output;
     if (output === input) {
       this.#endPage();
       this.#pageNumbers.push(UNCHANGED);
+      this.#shapes.push(undefined);
     } else if (output.isVersionOf(input)) {
-      const { text, layout, shape } = output;
-      if (layout !== this.#form.layout || shape !== this.#form.shape) {
-        this.#form = { layout, shape };
-      }
-      if (this.#chars + text.length > PAGE_CHARS) this.#endPage();
-      this.#texts.push(text);
-      this.#chars += text.length + 1;
+      if (NEXT_PAGE.size + size > PAGE_BYTES) this.#endPage();
+      if (pageOwner !== this) this.#startPage();
+      size -= output.payloadSize + NEXT_PAGE.size;
+      output.writePayload(NEXT_PAGE);
+      size += NEXT_PAGE.size;
+      NEXT_PAGE.addByte(0);
       this.#pageNumbers.push(this.#pages.length);
+      this.#shapes.push(output.shape);
     } else return result;
-    this.#ends.push(this.#chars);
-    this.#forms.push(this.#form);
+    this.#ends.push(NEXT_PAGE.size);
     this.#indexes.push(output.index);
-    this.#sizes.push(output.size);
+    this.#sizes.push(size);
     return new OneOutput(this, this.#positions.push(position) - 1);
   }
 
@@ -72,9 +73,8 @@ export class Outputs implements RecordOrigin<StepRecord> {
     const input = this.inputs.at(this.#positions[at] as number);
     const page = this.#pages[this.#pageNumbers[at] as number];
     if (page === undefined) return input;
-    const text = page.text.slice(this.#startOf(at, page), (this.#ends[at] as number) - 1);
-    const { layout, shape } = this.#forms[at] as Form;
-    return input.restore(text, this.#sizes[at] as number, layout, shape);
+    const payload = page.text.part(this.#startOf(at, page), (this.#ends[at] as number) - 1);
+    return input.restore(payload, this.#sizes[at] as number, this.#shapes[at]);
   }
 
   /** Records that the pass has only filtered keep their cells. */
@@ -85,7 +85,7 @@ export class Outputs implements RecordOrigin<StepRecord> {
   }
 
   linesOf(from: number, to: number, bulkShape?: Shape): Lines | undefined {
-    const parts: string[] = [];
+    const parts: Lines[number][] = [];
     let end = from;
     for (let at = from; at < to; at = end) {
       const number = this.#pageNumbers[at] as number;
@@ -94,7 +94,7 @@ export class Outputs implements RecordOrigin<StepRecord> {
       const own = page === undefined
         ? this.inputs.pick(this.#positions.slice(at, end)).lines(bulkShape)
         : page.isLines && bulkShape === undefined &&
-          [page.text.slice(this.#startOf(at, page), this.#ends[end - 1])];
+          [page.text.part(this.#startOf(at, page), this.#ends[end - 1] as number)];
       if (!own) return undefined;
       for (const part of own) parts.push(part);
     }
@@ -105,14 +105,22 @@ export class Outputs implements RecordOrigin<StepRecord> {
     return at === first ? 0 : this.#ends[at - 1] as number;
   }
 
+  #startPage(): void {
+    if (pageOwner !== undefined) pageOwner.#endPage();
+    pageOwner = this;
+    NEXT_PAGE.clear();
+    this.#firstOpen = this.#positions.length;
+  }
+
   #endPage(): void {
-    const count = this.#texts.length;
-    if (count === 0) return;
-    this.#texts.push("");
-    const text = this.#texts.join("\n");
-    const first = this.#positions.length - count;
-    this.#pages.push({ text, first, isLines: countLines(text) === count });
-    [this.#texts, this.#chars] = [[], 0];
+    if (pageOwner !== this) return;
+    pageOwner = undefined;
+    const first = this.#firstOpen;
+    const bytes = NEXT_PAGE.bytes.slice(0, NEXT_PAGE.size);
+    // The ends get their line breaks after the search for those within payloads.
+    const isLines = !Buffer.from(bytes.buffer).includes(NEWLINE);
+    for (let at = first; at < this.#ends.length; at++) bytes[this.#ends[at]! - 1] = NEWLINE;
+    this.#pages.push({ text: Utf8Text.ofBytes(bytes), first, isLines });
   }
 }
 
@@ -173,10 +181,4 @@ export function growthOf(result: Result<Listed>, inputSize: number): number {
 export function describeGrowth(limitBytes: number): string {
   return `the outputs of the record need too much memory: the limit is ${limitBytes} bytes more ` +
     "than the record; copy fewer fields to each output, send smaller records, or give the node more memory";
-}
-
-function countLines(text: string): number {
-  let count = 0;
-  for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) count++;
-  return count;
 }

@@ -1,6 +1,5 @@
-import { Buffer } from "node:buffer";
+import { Buffer, isUtf8 } from "node:buffer";
 import {
-  ConveyorError,
   MessageError,
   NO_BYTES,
   RECORD_LIMITS,
@@ -9,12 +8,15 @@ import {
   type Work,
 } from "../../base/mod.ts";
 import {
+  ABSENT,
   type ConditionRecord,
   Decimal,
   explainPayload,
   parseForExpression,
 } from "../expressions/mod.ts";
-import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
+import { ProtobufWriter } from "../../base/protobuf/mod.ts";
+import type { ByteOutput } from "./bytes/byte_output.ts";
+import { Utf8Text } from "./bytes/utf8_text.ts";
 import type { Delivery, DeliveryId } from "./delivery_id.ts";
 import {
   decodeEnvelope,
@@ -25,11 +27,9 @@ import {
   ReadBatch,
 } from "./envelope.ts";
 import { hasFloatsAt, withDoubles } from "./float_fields.ts";
-import { cutRow } from "./json/cut_row.ts";
+import { parseYielding } from "./json/entries.ts";
 import { JsonObject } from "./json/json_object.ts";
-import { parseYielding } from "./json/large_json.ts";
-import type { Layout } from "./json/layout.ts";
-import { readField, readFieldText, withoutSpace } from "./json/read_field.ts";
+import { parseValue, readAt, withoutSpace } from "./json/read_field.ts";
 import type { Row } from "./json/row.ts";
 import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
@@ -66,8 +66,9 @@ type Rare = {
  */
 export class StepRecord implements ConditionRecord {
   readonly #at: number;
-  /** Then `#text` or `#object` has the payload. */
+  /** Then `#utf8`, `#text` or `#object` has the payload. */
   #isChanged = false;
+  #utf8: Utf8Text | undefined;
   #text: string | undefined;
   #object: JsonObject | undefined;
   /** Set once the payload has been found to be no object. */
@@ -77,7 +78,7 @@ export class StepRecord implements ConditionRecord {
   #shape: Shape | undefined;
   #rare: Rare | undefined;
   #payloadSize = -1;
-  /** About that of the encoded record. With a new payload it counts characters as bytes. */
+  /** About that of the encoded record. A character that a step has added counts as one byte. */
   size: number;
   /** Set in a pipeline with `exactlyOnce`. */
   delivery: Delivery | undefined;
@@ -111,11 +112,23 @@ export class StepRecord implements ConditionRecord {
   get bytes(): Uint8Array {
     const origin = this.origin;
     if (!this.#isChanged && !(origin instanceof ReadBatch)) return origin;
-    return (this.#rare ??= {}).bytes ??= this.#encode(this.#isChanged ? this.text : undefined);
+    return (this.#rare ??= {}).bytes ??= this.#encode(this.#newPayload);
+  }
+
+  /** Undefined if it is that of the origin. */
+  get #newPayload(): Uint8Array | string | undefined {
+    return this.#isChanged ? this.#utf8?.toBytes() ?? this.text : undefined;
   }
 
   get payload(): Uint8Array {
-    return this.#isChanged ? Buffer.from(this.text) : this.#originalPayload;
+    const payload = this.#newPayload ?? this.#originalPayload;
+    return typeof payload === "string" ? Buffer.from(payload) : payload;
+  }
+
+  /** Adds a new payload, as `isVersionOf` finds it. */
+  writePayload(output: ByteOutput): void {
+    if (this.#object !== undefined) this.#object.writeTo(output);
+    else output.addText(this.text);
   }
 
   get firstPayload(): Uint8Array {
@@ -130,7 +143,7 @@ export class StepRecord implements ConditionRecord {
     return new Uint8Array(origin.buffer, origin.byteOffset + from, end - from);
   }
 
-  /** The payload, if it is known as text or costs nothing as that. */
+  /** The payload, if it is known to be text. */
   get knownText(): string | undefined {
     const origin = this.origin;
     const isCheap = origin instanceof ReadBatch && origin.records.hasTextAt(this.#at);
@@ -151,8 +164,7 @@ export class StepRecord implements ConditionRecord {
 
   findField(path: readonly string[]): unknown {
     if (this.#json !== NOT_PARSED) return undefined;
-    const row = this.validRow;
-    const value = row && readField(row, path);
+    const value = readAt(this.validRow, path, parseValue);
     const { shape } = this;
     if (shape === undefined) return value;
     // A loop can read a list or map many times, so its floats are converted once, with the whole payload.
@@ -160,14 +172,24 @@ export class StepRecord implements ConditionRecord {
     return isNested && hasFloatsAt(shape, path) ? undefined : withDoubles(value, shape, path);
   }
 
-  findText(path: readonly string[]): string | undefined {
-    if (path.length === 0) return withoutSpace(this.text);
-    return readFieldText(this.validRow ?? cutRow(this.text.trim()), path);
+  hasField(path: readonly string[]): boolean | undefined {
+    const found = readAt(this.validRow, path, isThere);
+    return found === ABSENT ? false : found;
   }
 
-  /** Undefined if the payload is not known to be a valid object. A large one needs `prepareObject` first. */
+  findText(path: readonly string[]): string | undefined {
+    const text = path.length === 0 ? this.text : readAt(this.validRow, path, textOf);
+    return typeof text === "string" ? withoutSpace(text) : undefined;
+  }
+
+  /** Undefined if the payload is no object. */
+  findRow(): Row | undefined {
+    return this.#findObject()?.row;
+  }
+
+  /** Undefined unless the payload is a valid object. */
   get validRow(): Row | undefined {
-    const object = this.isLarge ? this.#object : this.#findObject();
+    const object = this.#findObject();
     return object?.isChecked ? object.row : undefined;
   }
 
@@ -279,40 +301,34 @@ export class StepRecord implements ConditionRecord {
   get object(): JsonObject {
     const object = this.#findObject();
     if (object !== undefined) return object.copy();
-    const expected = this.#text === undefined ? "UTF-8" : "a JSON object";
+    const expected = this.#decode() === undefined ? "UTF-8" : "a JSON object";
     throw new RecordError(explainPayload(this.payload) ?? `the payload is not ${expected}`);
-  }
-
-  /** As `object`, for a caller that has kept its `layout`. */
-  objectWith(layout: Layout | undefined): JsonObject {
-    if (layout === undefined) return this.object;
-    return this.#object?.copy() ?? this.#sourceObject ??
-      JsonObject.ofFit({ layout, isCompact: false }, this.text);
-  }
-
-  get #sourceObject(): JsonObject | undefined {
-    const origin = this.origin;
-    const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
-    return isAsRead ? origin.records.objectAt(this.#at) : undefined;
   }
 
   #findObject(): JsonObject | undefined {
     if (this.#object !== undefined || this.#isNoObject) return this.#object;
-    this.#object = this.#sourceObject ?? JsonObject.parse((this.#text ??= this.#decode()) ?? "");
+    const origin = this.origin;
+    const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
+    const row = isAsRead ? origin.records.rowAt(this.#at) : undefined;
+    this.#object = row ? new JsonObject(row) : JsonObject.parse(this.#findUtf8() ?? "");
     this.#isNoObject = this.#object === undefined;
     return this.#object;
+  }
+
+  /** Undefined if the payload is not UTF-8. */
+  #findUtf8(): Utf8Text | undefined {
+    if (this.#utf8 !== undefined) return this.#utf8;
+    if (this.#text !== undefined) return this.#utf8 = Utf8Text.of(this.#text);
+    const origin = this.origin;
+    if (origin instanceof ReadBatch) return this.#utf8 = origin.records.utf8At(this.#at);
+    const payload = this.#originalPayload;
+    this.#payloadSize = payload.length;
+    return isUtf8(payload) ? this.#utf8 = Utf8Text.ofBytes(payload) : undefined;
   }
 
   /** Whether a step has to pause within this record. */
   get isLarge(): boolean {
     return this.size > STEP_LIMITS.unpausedChars;
-  }
-
-  /** Does the work of `object` in advance. */
-  *prepareObject(): Work<void> {
-    if ((this.#object ??= this.#sourceObject) !== undefined) return;
-    this.#object = yield* JsonObject.parseYielding((this.#text ??= this.#decode()) ?? "");
-    this.#isNoObject = this.#object === undefined;
   }
 
   /** Does the work of `json` in advance, if that would take too long without a pause. */
@@ -322,16 +338,11 @@ export class StepRecord implements ConditionRecord {
     this.#json = withDoubles(parsed, this.shape, []);
   }
 
-  /** The same record with only its encoded form. A text can be a slice that keeps a much larger one in memory. */
+  /** The same record with only its encoded form. A payload can be a range that keeps a much larger one in memory. */
   compact(): StepRecord {
     const record = this.#withOrigin(this.bytes, this.firstPayload, "");
     record.#shape = this.shape;
     return record;
-  }
-
-  /** Of `text`, if its fields are known. */
-  get layout(): Layout | undefined {
-    return this.#object?.layout;
   }
 
   /** Whether it is `record` with another payload, so that `restore` can make it again. */
@@ -339,15 +350,14 @@ export class StepRecord implements ConditionRecord {
     return this.#isChanged && this.origin === record.origin && this.#at === record.#at;
   }
 
-  /** A version of this record, from its `text`, `size`, `layout` and `shape`. */
-  restore(text: string, size: number, layout?: Layout, shape?: Shape): StepRecord {
+  /** A version of this record, from what `writePayload` has added. */
+  restore(payload: Utf8Text, size: number, shape: Shape | undefined): StepRecord {
     const record = this.#withOrigin(this.origin, this.#rare?.firstPayload, "");
     record.#isChanged = true;
-    record.#text = text;
-    record.#payloadSize = text.length;
+    record.#utf8 = payload;
+    record.#payloadSize = payload.size;
     record.size = size;
     record.#shape = shape;
-    if (layout !== undefined) record.#object = JsonObject.ofFit({ layout, isCompact: false }, text);
     return record;
   }
 
@@ -423,11 +433,12 @@ export class StepRecord implements ConditionRecord {
     const record = part === undefined
       ? this.#withOrigin(origin, this.#rare?.firstPayload, "")
       : this.#withOrigin(origin, this.firstPayload, `/${part}${label}`);
-    record.#payloadSize = payload.length;
+    const payloadSize = typeof payload === "string" ? payload.length : payload.size;
+    record.#payloadSize = payloadSize;
     record.#text = text;
     if (typeof payload !== "string") record.#object = payload;
     record.#isChanged = true;
-    record.size = payload.length +
+    record.size = payloadSize +
       (part === undefined ? this.size - this.payloadSize : record.size);
     // A UTF-16 unit has at most 3 bytes in UTF-8.
     const { recordBytes } = RECORD_LIMITS;
@@ -443,32 +454,27 @@ export class StepRecord implements ConditionRecord {
   #decode(): string | undefined {
     const origin = this.origin;
     if (this.#object !== undefined) return this.#object.toString();
-    try {
-      if (origin instanceof ReadBatch) return origin.records.textAt(this.#at);
-      const { from, end } = findPayload(origin);
-      this.#payloadSize = end - from;
-      return decodeString(origin, from, end);
-    } catch (error) {
-      if (error instanceof ConveyorError) return undefined;
-      throw error;
-    }
+    const isText = origin instanceof ReadBatch && !this.#isChanged &&
+      origin.records.hasTextAt(this.#at);
+    return isText ? origin.records.textAt(this.#at) : this.#findUtf8()?.toString();
   }
 
-  /** `text`: in place of the payload of the origin. */
-  #encode(text: string | undefined, part?: number): Uint8Array {
+  /** `payload`: in place of that of the origin. */
+  #encode(payload: Uint8Array | string | undefined, part?: number): Uint8Array {
     const origin = this.origin;
     const writer = new ProtobufWriter(
-      this.size - this.payloadSize + (text?.length ?? this.payloadSize) + 8,
+      this.size - this.payloadSize + (payload?.length ?? this.payloadSize) + 8,
     );
     if (origin instanceof ReadBatch) {
-      origin.write(writer, this.#at, text);
+      origin.write(writer, this.#at, payload);
       writeTimestamp(writer, 7, origin.origin.wallMs);
     } else {
       const { start, end } = findPayload(origin);
       writer.append(origin, 0, start);
       // In protobuf the last occurrence of a field counts, so there may be an earlier one.
-      if (text === "") writer.delimited(PAYLOAD_FIELD, 0);
-      writer.string(PAYLOAD_FIELD, text ?? "");
+      if (payload?.length === 0) writer.delimited(PAYLOAD_FIELD, 0);
+      if (typeof payload === "object") writer.bytes(PAYLOAD_FIELD, payload);
+      else writer.string(PAYLOAD_FIELD, payload ?? "");
       writer.append(origin, end, origin.length);
     }
     if (part !== undefined) this.#writePart(writer, part);
@@ -486,4 +492,12 @@ export class StepRecord implements ConditionRecord {
       writer.bytes(4, key);
     });
   }
+}
+
+function isThere(): true {
+  return true;
+}
+
+function textOf(row: Row, index: number): string {
+  return row.textAt(index);
 }

@@ -1,4 +1,5 @@
 /** What waits for a stage: two numbers per record. A record is an object only while something reads it. */
+import type { Lines } from "./bytes/utf8_text.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
 import type { StepRecord } from "./record.ts";
 import type { Shape } from "./shape.ts";
@@ -15,9 +16,6 @@ export interface RecordOrigin<R> {
   /** Adds records to `rows`, and returns their number. See `RecordList.readCells`. */
   addCells?(from: number, to: number, rows: CellRows): number;
 }
-
-/** Parts of a text in which each payload is a line, with its newline. */
-export type Lines = readonly string[];
 
 /** Consecutive records of an origin. `start`: the position of the first in the list. */
 type Span<R> = {
@@ -127,7 +125,7 @@ export class RecordList<R extends Listed = StepRecord> implements Iterable<R> {
 
   /** Undefined unless the payloads are at hand as lines. With `bulkShape`: the rows of that table, as read. */
   lines(bulkShape?: Shape): Lines | undefined {
-    const parts: string[] = [];
+    const parts: Lines[number][] = [];
     for (const { origin, from, count } of this.spans) {
       const own = origin.linesOf?.(from, from + count, bulkShape);
       if (own === undefined) return undefined;

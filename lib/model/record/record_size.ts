@@ -1,6 +1,6 @@
 /** The size of a record for its limit. A value of bytes counts with its own size, not with that of its text. */
 import { RECORD_LIMITS } from "../../base/mod.ts";
-import { membersOf } from "./json/scan.ts";
+import { membersOf } from "./json/entries.ts";
 import type { Shape } from "./shape.ts";
 
 /** Found without a shape, since a replayed dead letter can lack one. */

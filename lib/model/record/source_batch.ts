@@ -1,15 +1,14 @@
 /** The records of one read of a built-in source, as they wait for delivery: a few arrays for all of them. */
-import { Buffer, isAscii } from "node:buffer";
+import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { decodeString } from "../../base/protobuf/mod.ts";
+import { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
 import { addCells } from "./cells/batch_cells.ts";
 import type { CellReader } from "./cells/cell_reader.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
-import { JsonObject } from "./json/json_object.ts";
 import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
-import type { Fit } from "./json/layout_matcher.ts";
-import type { Row } from "./json/row.ts";
+import { joinRow, Row, type TextRow } from "./json/row.ts";
 import { sourceErrorMetadata } from "./source_error.ts";
 
 /** A record as a source reads it. */
@@ -54,11 +53,10 @@ export type BulkRows = {
 
 /** Payloads as ranges of one buffer. */
 export type Payloads = {
-  /**
-   * Text if all of it is valid UTF-8. Steps need that form, and V8 frees a string that has waited sooner than a
-   * buffer, of which it lets 64 MB gather.
-   */
+  /** A string for rows and lines that are read as text, and bytes for JSON. */
   readonly content: Uint8Array | string;
+  /** Whether each range of bytes is known to be valid UTF-8. */
+  readonly isUtf8?: boolean;
   /** Start and end of each, in bytes. */
   readonly ranges: Uint32Array;
   /** The same in UTF-16 units, for text that is not ASCII. */
@@ -66,12 +64,10 @@ export type Payloads = {
   /** Each range is valid UTF-8 without a line break. */
   readonly areLines?: boolean;
   /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
-  readonly toRow?: ((text: string) => Row) | undefined;
+  readonly toRow?: ((text: string) => TextRow) | undefined;
   readonly bulk?: BulkRows | undefined;
   /** Set if the source knows its columns. The payloads in `others` must then be valid JSON, or dead letters. */
   readonly cells?: CellReader | undefined;
-  /** The field layout that all ranges share, if they are JSON. */
-  readonly fit?: Fit | undefined;
   /** Payloads that replace their range, by index. */
   readonly others?: ReadonlyMap<number, Uint8Array> | undefined;
 };
@@ -100,7 +96,8 @@ const ENCODER = new TextEncoder();
 /** A source that has many small records makes one itself; others push a list. */
 export class SourceBatch implements Iterable<SourceRecord> {
   readonly length: number;
-  #bytes: Uint8Array | undefined;
+  /** `content` as bytes. Only its valid ranges are read as text. */
+  #encoded: Utf8Text | undefined;
 
   constructor(readonly parts: SourceBatchParts) {
     this.length = parts.numbers.length;
@@ -148,18 +145,29 @@ export class SourceBatch implements Iterable<SourceRecord> {
       (ranges[2 * index + 1] as number) - (ranges[2 * index] as number) + (bulk?.addedBytes ?? 0);
   }
 
-  /** Whether `textAt` costs less than `payloadAt`, and does not fail. */
+  /** Whether `textAt` cannot fail. */
   hasTextAt(index: number): boolean {
-    const { content, toRow, others } = this.parts.payloads;
-    return (typeof content === "string" || toRow !== undefined) && !others?.has(index);
+    const { content, isUtf8 = false, toRow, others } = this.parts.payloads;
+    return (typeof content === "string" || isUtf8 || toRow !== undefined) && !others?.has(index);
   }
 
   /** Undefined unless the source has read the record as fields. */
-  objectAt(index: number): JsonObject | undefined {
-    const { toRow, fit, others } = this.parts.payloads;
-    if (others?.has(index)) return undefined;
-    if (fit === undefined) return toRow && JsonObject.ofRow(toRow(this.#rangeAt(index)));
-    return JsonObject.ofFit(fit, this.#rangeAt(index));
+  rowAt(index: number): Row | undefined {
+    const { toRow, others } = this.parts.payloads;
+    return toRow === undefined || others?.has(index)
+      ? undefined
+      : Row.of(toRow(this.#rangeAt(index)));
+  }
+
+  /** Undefined if the payload is not UTF-8. */
+  utf8At(index: number): Utf8Text | undefined {
+    if (!this.hasTextAt(index)) {
+      const payload = this.payloadAt(index);
+      return isUtf8(payload) ? Utf8Text.ofBytes(payload) : undefined;
+    }
+    const { content, ranges } = this.parts.payloads;
+    if (typeof content === "string") return Utf8Text.of(this.textAt(index));
+    return this.#content.part(ranges[2 * index] as number, ranges[2 * index + 1] as number);
   }
 
   /** Throws ConveyorError if the payload is not UTF-8. */
@@ -168,32 +176,39 @@ export class SourceBatch implements Iterable<SourceRecord> {
     if (bulk !== undefined) return bulk.payloadAt(index);
     const other = others?.get(index);
     if (other !== undefined) return decodeString(other);
-    return toRow ? `${this.objectAt(index)}` : this.#rangeAt(index);
+    return toRow ? joinRow(toRow(this.#rangeAt(index))) : this.#rangeAt(index);
   }
 
   payloadAt(index: number): Uint8Array {
-    const { content, ranges, toRow, bulk, others } = this.parts.payloads;
+    const { ranges, toRow, bulk, others } = this.parts.payloads;
     const other = others?.get(index);
     if (other !== undefined) return other;
     if ((toRow ?? bulk) !== undefined) return Buffer.from(this.textAt(index));
-    this.#bytes ??= typeof content === "string" ? ENCODER.encode(content) : content;
-    return this.#bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
+    return this.#content.bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
+  }
+
+  get #content(): Utf8Text {
+    if (this.#encoded !== undefined) return this.#encoded;
+    const { content } = this.parts.payloads;
+    const bytes = typeof content === "string" ? ENCODER.encode(content) : content;
+    return this.#encoded = Utf8Text.ofBytes(bytes);
   }
 
   /** Undefined unless the source has read them as lines of text that end with LF. See `RecordList.lines`. */
-  linesOf(from: number, to: number, bulkShape?: Shape): string[] | undefined {
+  linesOf(from: number, to: number, bulkShape?: Shape): Lines | undefined {
     const { payloads } = this.parts;
     const { content, toRow, bulk, others, areLines, ranges, textRanges = ranges } = payloads;
-    const isAsked = toRow === undefined && bulkShape === bulk?.shape;
-    if (!areLines || !isAsked || typeof content !== "string") return undefined;
-    const parts: string[] = [];
-    let start = textRanges[2 * from];
+    if (!areLines || toRow !== undefined || bulkShape !== bulk?.shape) return undefined;
+    const isText = typeof content === "string";
+    const parts: (string | Utf8Text)[] = [];
+    let start = textRanges[2 * from] as number;
     for (let i = from; i < to; i++) {
       const end = textRanges[2 * i + 1] as number;
-      if (content.charCodeAt(end) !== NEWLINE || others?.has(i)) return undefined;
+      const next = isText ? content.charCodeAt(end) : content[end];
+      if (next !== NEWLINE || others?.has(i)) return undefined;
       if (i + 1 < to && textRanges[2 * i + 2] === end + 1) continue;
-      parts.push(content.slice(start, end + 1));
-      start = textRanges[2 * i + 2];
+      parts.push(isText ? content.slice(start, end + 1) : this.#content.part(start, end + 1));
+      start = textRanges[2 * i + 2] as number;
     }
     return parts;
   }
@@ -234,8 +249,7 @@ export function toSourceBatch(given: SourceRecords): SourceBatch {
   const [ranges, keyRanges] = [new Uint32Array(2 * length), new Uint32Array(2 * length)];
   const [numbers, times] = [new Float64Array(length), new Float64Array(length)];
   const base = records[0]?.sequence ?? 0n;
-  const bytes = pack(records, ({ payload }) => payload, ranges);
-  const content = isAscii(bytes) ? Buffer.from(bytes.buffer).toString("latin1") : bytes;
+  const content = pack(records, ({ payload }) => payload, ranges);
   const keys = pack(records, ({ key = NO_BYTES }) => key, keyRanges);
   const metadata = records.map((it) => it.metadata);
   const types = records.map((it) => it.recordType);
@@ -251,7 +265,10 @@ export function toSourceBatch(given: SourceRecords): SourceBatch {
   });
   const position = given.at(-1)?.position ?? NO_BYTES;
   return new SourceBatch({
-    ...{ base, numbers, detailBytes, payloads: { content, ranges } },
+    base,
+    numbers,
+    detailBytes,
+    payloads: { content, ranges, isUtf8: isAscii(content) },
     failed: new Set(errors.keys()),
     idempotencyKeys,
     detailsAt: detailsIn({ keys, keyRanges, times, metadata, types, errors }),

@@ -40,9 +40,10 @@ export const MODEL: Layers = {
     subfolders: {
       cells: {
         purpose: "Rows as cells, for tabular sources and sinks",
-        folders: ["json"],
+        folders: ["bytes", "json"],
       },
-      json: { purpose: "Changes JSON text without touching the rest", folders: [] },
+      json: { purpose: "Scans JSON, and edits it without touching the rest", folders: ["bytes"] },
+      bytes: { purpose: "UTF-8 that is being read or written", folders: [] },
     },
   }),
   "model/values": pure({

@@ -21,12 +21,7 @@ import {
 import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
-import {
-  cutRowYielding,
-  describeJsonErrorYielding,
-  isJsonYielding,
-  itemsYielding,
-} from "../../../model/record/mod.ts";
+import { describeJsonError, isJson, itemsYielding, Row } from "../../../model/record/mod.ts";
 import type { Slices } from "../../../steps/in_slices.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { RATE_LIMITED } from "../../../steps/http_request.ts";
@@ -178,7 +173,8 @@ export function* readContent(
   freeIfLarge(response.bytes);
   yield;
   const text = whole.trim();
-  const isValid = yield* isJsonYielding(text);
+  const isValid = isJson(text);
+  yield;
   const format = options.format ??
     (isValid ? undefined : formatOfContentType(type)) ?? "json";
   if (text === "") {
@@ -190,9 +186,11 @@ export function* readContent(
   if (format === "json") {
     if (isValid) return yield* readJson(text, options, host);
     throw new PageError(
-      `the response of ${host} is not JSON: ${yield* describeJsonErrorYielding(
-        text,
-      )}; for CSV or JSON lines, set format`,
+      `the response of ${host} is not JSON: ${
+        describeJsonError(
+          text,
+        )
+      }; for CSV or JSON lines, set format`,
       "doubtful",
     );
   }
@@ -294,12 +292,13 @@ function* descend(value: string, rest: string): Work<{ value: string; rest: stri
   // A response such as `[{"page":1},[…]]` has its list at an index.
   if (inner?.startsWith("[") || inner === "null") return { value: inner, rest: "" };
   if (rest === "" || value.startsWith("[")) return { value, rest };
-  const row = yield* cutRowYielding(value);
+  const row = Row.parse(value);
+  yield;
   if (row === undefined) return undefined;
-  for (let i = row.values.length - 1; i >= 0; i--) {
-    const key = row.layout.names[i] as string;
+  for (let i = row.keys.length - 1; i >= 0; i--) {
+    const key = row.nameAt(i).text;
     if (rest !== key && !rest.startsWith(`${key}.`)) continue;
-    const found = yield* descend(row.values[i] as string, rest.slice(key.length + 1));
+    const found = yield* descend(row.textAt(i), rest.slice(key.length + 1));
     if (found !== undefined) return found;
   }
   return undefined;
@@ -353,7 +352,7 @@ function* itemsWithin(
 
 function* hasJsonLine(text: string): Work<boolean> {
   for (const line of linesOf(text)) {
-    if (line !== undefined && (yield* isJsonYielding(line.text))) return true;
+    if (line !== undefined && isJson(line.text)) return true;
     yield;
   }
   return false;
@@ -369,8 +368,8 @@ function* readLines(body: string, { items: path, maxItems }: Options, host: stri
     if (line === undefined) continue;
     const text = line.text.trim();
     rows.push(text);
-    if (!(yield* isJsonYielding(text))) {
-      const reason = yield* describeJsonErrorYielding(text);
+    if (!isJson(text)) {
+      const reason = describeJsonError(text);
       items.push({ text, error: `line ${rows.length} from ${host} is not JSON: ${reason}` });
     } else if (path === PAYLOAD) items.push({ text });
     else {

@@ -16,7 +16,6 @@ export function* outlineOf(json: string, level = 0): Work<string> {
   let chars = 0;
   for (const entry of scanEntries(json)) {
     yield;
-    if (!entry) continue;
     if (!isList && kept.size === KEPT_FIELDS) break;
     while (isList && chars > STEP_LIMITS.unpausedChars) chars -= kept.shift()?.length ?? 0;
     const { text, valueAt } = entry;

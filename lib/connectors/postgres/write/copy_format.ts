@@ -1,5 +1,5 @@
 /** Rows as lines of `COPY`, where it gives their columns the same values as the ordinary statement. */
-import { Buffer } from "node:buffer";
+import type { Buffer } from "node:buffer";
 import {
   type Field,
   isJson,
@@ -16,7 +16,7 @@ import { type Convert, converterFor, convertValid } from "./values.ts";
 
 export type ColumnPlan = {
   readonly name: string;
-  /** In the values of the layout; -1 without one. */
+  /** In the values of the layout; -1 if it lacks the field. */
   readonly index: number;
   readonly ofString: Convert | undefined;
   readonly ofOther: Convert | undefined;
@@ -29,16 +29,14 @@ export type ColumnPlan = {
 
 type Plan = {
   readonly cells: RowCells<PostgresColumn>;
-  readonly layout: Layout | undefined;
+  readonly layout: Layout;
   readonly columns: readonly ColumnPlan[];
-  /** For `CopyBuffer.addObject`. Set if the fields are the columns, in their order. */
-  readonly nameBytes: readonly number[] | undefined;
-  readonly places: Uint32Array;
 };
 
 /** One for all statements: V8 lets 64 MB of unused buffers gather. */
 const BUFFER = new CopyBuffer();
 const QUOTE = 0x22;
+const SMALL_N = 0x6e;
 const SURROGATE_PAIR = /(?<!\\)\\ud[89ab]..\\ud[c-f]../gi;
 const NO_CHARACTER = /\\u(?:0000|d[89a-f])/i;
 /** The types without a time zone would ignore any other offset. */
@@ -83,7 +81,9 @@ export function encodeLines(
     const cells = cellsOf(row);
     const { object } = row;
     const { layout } = object;
-    if (plan?.cells !== cells || plan.layout !== layout) plan = planFor(columns, cells, layout);
+    if (plan?.cells !== cells || plan.layout !== layout) {
+      plan = { cells, layout, columns: columns.map((it) => planColumn(it, cells, layout)) };
+    }
     if (!isValid(object, columns.length) || !addLine(BUFFER, object, plan)) return undefined;
     BUFFER.endLine();
   }
@@ -96,48 +96,24 @@ function isValid(object: JsonObject, columnCount: number): boolean {
   return object.names.length === columnCount || !object.toString().includes("\\u");
 }
 
-/** Most rows are added whole, and only the values with a check are cut out of them. */
-function addLine(buffer: CopyBuffer, object: JsonObject, plan: Plan): boolean {
-  const { columns, nameBytes, places } = plan;
-  const text = object.knownText ?? "";
-  const size = nameBytes && text !== "" ? buffer.addObject(text, nameBytes, places) : 0;
-  const hasPlaces = size > 0 && size === text.length;
-  let changes: string[] | undefined;
+/** Most values are copied as bytes. Only those with a check, an escape or a conversion become strings. */
+function addLine(buffer: CopyBuffer, { row }: JsonObject, { columns }: Plan): boolean {
   for (let i = 0; i < columns.length; i++) {
     const column = columns[i] as ColumnPlan;
-    const { ofString, ofOther, pattern } = column;
-    if (ofString === undefined && pattern === undefined) continue;
-    const given = hasPlaces
-      ? text.slice(places[2 * i], places[2 * i + 1])
-      : valueOf(object, column);
-    const convert = given.charCodeAt(0) === QUOTE ? ofString : ofOther;
+    const { index, ofString, ofOther, pattern } = column;
+    const opener = index < 0 ? SMALL_N : row.openerAt(index);
+    const convert = opener === QUOTE ? ofString : ofOther;
+    const isRange = opener !== SMALL_N && typeof row.fields[index] === "number";
+    if (isRange && convert === undefined && pattern === undefined) {
+      const margin = opener === QUOTE && !column.takesJson ? 1 : 0;
+      if (buffer.addRange(row.bytesAt(index), margin)) continue;
+    }
+    const given = opener === SMALL_N ? "null" : row.textAt(index);
     const json = convert === undefined ? given : convertValid(convert, given, column.name);
     if (pattern?.test(json) === false && json !== "null") return false;
-    if (json !== given) (changes ??= [])[i] = json;
-  }
-  if (size > 0 && changes === undefined) return true;
-  buffer.clearLine();
-  for (let i = 0; i < columns.length; i++) {
-    const column = columns[i] as ColumnPlan;
-    if (!addValue(buffer, changes?.[i] ?? valueOf(object, column), column)) return false;
+    if (!addValue(buffer, json, column)) return false;
   }
   return true;
-}
-
-function valueOf(object: JsonObject, { name, index }: ColumnPlan): string {
-  return (index < 0 ? object.get(name) : object.values[index]) ?? "null";
-}
-
-function planFor(
-  given: readonly PostgresColumn[],
-  cells: RowCells<PostgresColumn>,
-  layout: Layout | undefined,
-): Plan {
-  const columns = given.map((column) => planColumn(column, cells, layout));
-  const isInOrder = layout?.names.length === columns.length &&
-    columns.every(({ index, takesJson }, i) => index === i && !takesJson);
-  const nameBytes = isInOrder ? layout.prefixes.map((it) => Buffer.byteLength(it)) : undefined;
-  return { cells, layout, columns, nameBytes, places: new Uint32Array(2 * columns.length) };
 }
 
 export function planColumn(

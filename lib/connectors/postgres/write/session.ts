@@ -261,7 +261,7 @@ export class PostgresSession implements Session<PostgresColumn> {
     const { table: name } = first;
     const text = planLines(shape, first);
     if (text === undefined) return false;
-    const copy = { text, table: name, count, input: () => lines };
+    const copy = { text, table: name, count, input: () => lines.map(String) };
     return await this.#copyIfUnchanged(name, shape, [copy], isMuted);
   }
 

@@ -1,5 +1,5 @@
 /** What the readers of lines share. Each copies a value into its cell, and converts it there if it can. */
-import { ByteOutput } from "./byte_output.ts";
+import { ByteOutput } from "../bytes/byte_output.ts";
 import {
   type CellRows,
   LITERAL_CELL,

@@ -1,8 +1,8 @@
 /** Rows as cells: the form in which tabular sinks take them. A cell is a range of UTF-8 bytes and a kind. */
 import { Buffer, isAscii } from "node:buffer";
-import { quoteString } from "../json/scan.ts";
+import { quoteString } from "../json/json_text.ts";
 import type { Shape } from "../shape.ts";
-import { ByteOutput } from "./byte_output.ts";
+import { ByteOutput } from "../bytes/byte_output.ts";
 
 /** A cell without bytes. */
 export const NULL_CELL = 0;

@@ -1,8 +1,10 @@
 /** Cells of JSON, for formats that are read as that, and for the rows of CSV that were converted one by one. */
 import { Buffer } from "node:buffer";
-import { quoteString } from "../json/scan.ts";
-import { ByteOutput } from "./byte_output.ts";
-import { type CellReader, copyPlain, type LineInput } from "./cell_reader.ts";
+import { ByteOutput } from "../bytes/byte_output.ts";
+import { Utf8Text } from "../bytes/utf8_text.ts";
+import { quoteString } from "../json/json_text.ts";
+import { ENTRY_INTS, indexValue, TO_NEXT, VALUE_AT, VALUE_END } from "../json/scan.ts";
+import type { CellReader, LineInput } from "./cell_reader.ts";
 import {
   type CellRows,
   JSON_CELL,
@@ -11,16 +13,14 @@ import {
   NULL_CELL,
   PLAIN_CELL,
   type RowForm,
+  SPECIAL_BYTES,
 } from "./cell_rows.ts";
 
 const QUOTE = 0x22;
-const COMMA = 0x2c;
 const BACKSLASH = 0x5c;
 const SMALL_N = 0x6e;
 const OPEN_BRACKET = 0x5b;
-const CLOSE_BRACKET = 0x5d;
 const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 
 /** What stands before each value of an object, such as `{"id":` and `,"name":`. */
 export class Prefixes extends ByteOutput {
@@ -47,75 +47,65 @@ export function prefixesOf({ names }: RowForm): Prefixes {
   return known;
 }
 
-/** Reads valid JSON. A row is unusual unless it has the fields of the form in their order, without space. */
+/** A row is unusual unless it is valid JSON with the fields of the form in their order, without space. */
 export class JsonCells implements CellReader {
   #prefixes: Prefixes | undefined;
 
   constructor(readonly form: RowForm) {}
 
-  addRow(input: LineInput, start: number, end: number, rows: CellRows): boolean {
+  addRow({ bytes, view }: LineInput, start: number, end: number, rows: CellRows): boolean {
+    return this.addObject(new Utf8Text(bytes, view, start, end), rows);
+  }
+
+  /** As `addRow`. */
+  addObject(text: Utf8Text, rows: CellRows): boolean {
     const { bytes: names, ends } = this.#prefixes ??= prefixesOf(this.form);
-    const { bytes } = input;
+    const { bytes } = text;
     rows.startRow();
-    rows.reserve(end - start);
-    let at = start;
+    rows.reserve(text.size);
+    const index = indexValue(text, text.start);
+    if (index?.end !== text.end) return false;
+    const { entries } = index;
+    let entry = index.root + ENTRY_INTS;
+    let at = text.start;
     let i = 0;
     for (let column = 1; column < ends.length; column++) {
       for (const nameEnd = ends[column] as number; i < nameEnd; i++) {
         if (bytes[at++] !== names[i]) return false;
       }
-      at = addValue(input, at, rows);
-      if (at < 0) return false;
+      if (entries[entry + VALUE_AT] !== at) return false;
+      if (!addValue(bytes, at, at = entries[entry + VALUE_END] as number, rows)) return false;
+      entry += entries[entry + TO_NEXT] as number;
     }
-    return at + 1 === end;
+    return at + 1 === text.end;
   }
 }
 
-/** Returns the end of the value, or -1 if it has space or a line break outside its strings. */
-function addValue(input: LineInput, start: number, rows: CellRows): number {
-  const { bytes } = input;
-  const first = bytes[start] as number;
-  if (first === QUOTE) {
-    const end = addString(input, start + 1, rows);
-    if (end >= 0) return end;
-  } else if (first === SMALL_N) {
-    rows.endCell(NULL_CELL, rows.size);
-    return start + "null".length;
+/** Returns false for an object or a list with a line break or a tab. */
+function addValue(json: Uint8Array, start: number, end: number, rows: CellRows): boolean {
+  const first = json[start] as number;
+  if (first === SMALL_N) rows.endCell(NULL_CELL, rows.size);
+  if (first === SMALL_N || (first === QUOTE && addString(json, start + 1, end - 1, rows))) {
+    return true;
   }
+  const { bytes } = rows;
+  let size = rows.size;
+  for (let at = start; at < end; at++) if ((bytes[size++] = json[at]!) < 0x20) return false;
   const isWord = first !== QUOTE && first !== OPEN_BRACE && first !== OPEN_BRACKET;
-  const end = findEnd(bytes, start);
-  if (end < 0) return -1;
-  rows.addRange(input, start, end);
-  rows.endCell(isWord ? LITERAL_CELL : JSON_CELL, rows.size);
-  return end;
+  rows.endCell(isWord ? LITERAL_CELL : JSON_CELL, size);
+  return true;
 }
 
-/** Returns -1, and adds nothing, for a string with an escape. */
-function addString(input: LineInput, start: number, rows: CellRows): number {
-  const shift = rows.size - start;
-  let at = copyPlain(input, start, rows, rows.size);
-  const isPlain = input.bytes[at] === QUOTE;
-  for (let byte; (byte = input.bytes[at] as number) !== QUOTE;) {
-    if (byte === BACKSLASH || byte < 0x20) return -1;
-    at = copyPlain(input, at + 1, rows, at + 1 + shift);
+/** Returns false, and adds nothing, for a string with an escape. */
+function addString(json: Uint8Array, start: number, end: number, rows: CellRows): boolean {
+  const { bytes } = rows;
+  let size = rows.size;
+  let isMarked = 0;
+  for (let at = start; at < end; at++) {
+    const byte = bytes[size++] = json[at] as number;
+    if (byte === BACKSLASH) return false;
+    isMarked |= SPECIAL_BYTES[byte] as number;
   }
-  rows.endCell(isPlain ? PLAIN_CELL : MARKED_CELL, at + shift);
-  return at + 1;
-}
-
-function findEnd(bytes: Uint8Array, start: number): number {
-  let depth = 0;
-  let isInString = false;
-  for (let at = start;; at++) {
-    const byte = bytes[at] as number;
-    if (byte < 0x20) return -1;
-    if (isInString) {
-      if (byte === BACKSLASH) at++;
-      isInString = byte !== QUOTE;
-    } else if (depth === 0 && (byte === COMMA || byte === CLOSE_BRACE)) return at;
-    else if (depth === 0 && byte === 0x20) return -1;
-    else if (byte === QUOTE) isInString = true;
-    else if (byte === OPEN_BRACE || byte === OPEN_BRACKET) depth++;
-    else if (byte === CLOSE_BRACE || byte === CLOSE_BRACKET) depth--;
-  }
+  rows.endCell(isMarked === 0 ? PLAIN_CELL : MARKED_CELL, size);
+  return true;
 }

@@ -1,5 +1,5 @@
 /** The one way from cells to the payloads of their records. */
-import { ByteOutput, copyRange } from "./byte_output.ts";
+import { ByteOutput, copyRange } from "../bytes/byte_output.ts";
 import { type CellRows, MARKED_CELL, NULL_CELL, PLAIN_CELL } from "./cell_rows.ts";
 import { prefixesOf } from "./json_cells.ts";
 

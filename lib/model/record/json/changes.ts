@@ -1,182 +1,193 @@
 /** Changes the fields of rows along a path. Each function returns its input if nothing changes. */
-import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
-import { cutNested, cutRow, cutRowYielding } from "./cut_row.ts";
-import { removeItem, replaceItem } from "./items.ts";
-import { isLarge, rewriteEntries } from "./large_json.ts";
-import { Layout, toPrefix } from "./layout.ts";
-import { ExtendedRow, joinRow, type Row } from "./row.ts";
-import { InvalidJsonError, itemsOf, openerOf, unitAt } from "./scan.ts";
+import { RECORD_LIMITS, STEP_LIMITS, type Work } from "../../../base/mod.ts";
+import { unitAt, type Utf8Text } from "../bytes/utf8_text.ts";
+import { InvalidJsonError } from "./json_text.ts";
+import { Name } from "./name.ts";
+import { findItems } from "./parts.ts";
+import { type FieldKey, type FieldValue, Row } from "./row.ts";
 
 /** Returns the new text of a value, or undefined to remove it. */
 export type Edit = (value: string) => string | undefined;
 
+/** Removes a value without decoding it. */
+export const REMOVE_VALUE: Edit = () => undefined;
+
 /** Returns the paths that stand for `path` in an object; undefined if that is `path` itself. */
-export type Spell = (row: Row, path: string) => readonly string[] | undefined;
+export type Spell = (row: Row, path: Name) => readonly string[] | undefined;
 
 export type RenameOutcome = "renamed" | "missing" | "taken";
 
 export interface Change {
   readonly spell?: Spell | undefined;
-  /** Changes the field at `index`, and the earlier ones with its name. */
-  apply(row: Row, index: number): Row;
+  /** Changes all fields with this name. There is at least one. */
+  apply(row: Row, name: Name): Row;
 }
+
+const OPEN_BRACKET = 0x5b;
+const NO_FIELDS = Row.ofNames([], []);
+/** Bytes of items between two yields. */
+const YIELD_BYTES = 4_096;
+const JOINED_ITEMS = 1_024;
 
 export class Editing implements Change {
   isFound = false;
 
   constructor(private readonly edit: Edit, readonly spell?: Spell) {}
 
-  apply(row: Row, index: number): Row {
+  apply(row: Row, name: Name): Row {
     this.isFound = true;
-    const { layout, values } = row;
-    if (layout.isRepeat(index)) return this.#editAll(row, layout.names[index] as string);
-    const value = this.edit(values[index] as string);
-    if (value === values[index]) return row;
-    if (value !== undefined) return { layout, values: replaceItem(values, index, trim(value)) };
-    return { layout: layout.without(index), values: removeItem(values, index) };
+    const fields: (FieldValue | undefined)[] = row.fields.slice();
+    let isChanged = false;
+    let keptCount = fields.length;
+    for (let i = 0; i < fields.length; i++) {
+      if (!row.hasName(i, name)) continue;
+      const old = this.edit === REMOVE_VALUE ? "" : row.textAt(i);
+      const value = this.edit(old);
+      if (value === old) continue;
+      isChanged = true;
+      if (value === undefined) keptCount--;
+      fields[i] = value && trim(value);
+    }
+    if (keptCount < fields.length) return withoutRemoved(row, fields, keptCount);
+    return isChanged ? row.with(row.keys, fields as FieldValue[]) : row;
   }
+}
 
-  #editAll(row: Row, name: string): Row {
-    const { layout: { names, prefixes }, values } = row;
-    const edited = values.map((value, i) => names[i] === name ? this.edit(value)?.trim() : value);
-    if (edited.every((value, i) => value === values[i])) return row;
-    const isKept = (_: unknown, i: number): boolean => edited[i] !== undefined;
-    return {
-      layout: new Layout(names.filter(isKept), prefixes.filter(isKept), "unshared"),
-      values: edited.filter((value) => value !== undefined),
-    };
+function withoutRemoved(row: Row, edited: readonly (FieldValue | undefined)[], count: number): Row {
+  const keys = new Array<FieldKey>(count);
+  const fields = new Array<FieldValue>(count);
+  for (let i = 0, kept = 0; kept < count; i++) {
+    const field = edited[i];
+    if (field === undefined) continue;
+    keys[kept] = row.keys[i] as FieldKey;
+    fields[kept++] = field;
   }
+  return row.with(keys, fields);
 }
 
 export class Renaming implements Change {
   outcome: RenameOutcome = "missing";
 
-  constructor(private readonly newName: string) {}
+  constructor(private readonly newName: Name) {}
 
-  apply(row: Row, index: number): Row {
-    const { layout, values } = row;
-    if (layout.indexOf(this.newName) !== undefined) {
+  apply(row: Row, name: Name): Row {
+    if (row.indexOf(this.newName) >= 0) {
       this.outcome = "taken";
       return row;
     }
     if (this.outcome === "missing") this.outcome = "renamed";
-    if (layout.isRepeat(index)) return { layout: this.#renameAll(layout, index), values };
-    return { layout: layout.renamed(index, this.newName), values };
-  }
-
-  #renameAll({ names, prefixes }: Layout, index: number): Layout {
-    return new Layout(
-      names.map((name) => name === names[index] ? this.newName : name),
-      prefixes.map((prefix, i) => names[i] === names[index] ? toPrefix(this.newName) : prefix),
-      "unshared",
+    return row.with(
+      row.keys.map((key, i) => row.hasName(i, name) ? this.newName : key),
+      row.fields,
     );
   }
 }
 
-/** Applies `change` to every object that has the last field of `path`. */
-export function changeRow(given: Row, path: string, change: Change): Row {
-  const spellings = change.spell?.(given, path);
+/** Applies `change` to every object that has the last field of `path`. It yields within long lists. */
+export function* changeRow(given: Row, path: Name, change: Change): Work<Row> {
+  let row = given;
+  const spellings = change.spell?.(row, path);
   if (spellings !== undefined) {
-    return spellings.reduce((row, spelling) => changeRow(row, spelling, change), given);
+    for (const spelling of spellings) row = yield* changeRow(row, Name.of(spelling), change);
+    return row;
   }
-  const row = changeField(given, path, change);
-  if (!path.includes(".")) return row;
-  let values: string[] | undefined;
-  for (const { index, rest } of row.layout.findBranches(path)) {
-    const old = row.values[index] as string;
-    const value = changeNested(old, cutNested(row, index), rest, change, 0);
-    if (value !== old) (values ??= row.values.slice())[index] = value;
+  if (row.indexOf(path) >= 0) row = change.apply(row, path);
+  const { splits } = path;
+  let fields: FieldValue[] | undefined;
+  for (let i = 0; i < row.keys.length && splits.length > 0; i++) {
+    const rest = findRest(row, i, path);
+    if (rest === undefined) continue;
+    const inner = row.rowAt(i);
+    let changed: Row | string | undefined;
+    if (inner !== undefined) changed = yield* changeRow(inner, rest, change);
+    else if (row.openerAt(i) === OPEN_BRACKET) {
+      changed = yield* changeItems(row.bytesAt(i), rest, change);
+    }
+    if (changed !== undefined && changed !== inner) (fields ??= row.fields.slice())[i] = changed;
   }
-  return values === undefined ? row : { layout: row.layout, values };
+  return fields === undefined ? row : row.with(row.keys, fields);
 }
 
-function changeField(row: Row, name: string, change: Change): Row {
-  const index = row.layout.indexOf(name);
-  return index === undefined ? row : change.apply(row, index);
-}
-
-/** `row` has the fields of `value`, if that is an object. */
-function changeNested(
-  value: string,
-  row: Row | undefined,
-  path: string,
-  change: Change,
-  listDepth: number,
-): string {
-  if (row === undefined) return changeItems(value, path, change, listDepth);
-  const changed = changeRow(row, path, change);
-  return changed === row ? value : joinRow(changed);
-}
-
-function changeItems(value: string, path: string, change: Change, listDepth: number): string {
-  const items = itemsOf(value);
-  if (items === undefined) return value;
-  checkListDepth(listDepth);
-  const changed = items.map(({ text }) =>
-    changeNested(text, cutRow(text), path, change, listDepth + 1)
-  );
-  return items.every(({ text }, i) => text === changed[i]) ? value : `[${changed.join()}]`;
-}
-
-/** The form of `changeRow` that yields. */
-export function* changeRowYielding(given: Row, path: string, change: Change): Work<Row> {
-  const spellings = change.spell?.(given, path);
-  if (spellings !== undefined) {
-    let changed = given;
-    for (const spelling of spellings) changed = yield* changeRowYielding(changed, spelling, change);
-    return changed;
+/** Returns the part of `path` that continues in a field; undefined if it does not lead there. */
+export function findRest(row: Row, i: number, { splits }: Name): Name | undefined {
+  for (let k = 0; k < splits.length; k++) {
+    const { head, rest } = splits[k]!;
+    if (row.hasName(i, head)) return rest;
   }
-  const row = changeField(given, path, change);
-  let values: string[] | undefined;
-  for (const { index, rest } of row.layout.findBranches(path)) {
-    yield;
-    const old = row.values[index] as string;
-    const value = yield* changeNestedYielding(old, rest, change, 0);
-    if (value !== old) (values ??= row.values.slice())[index] = value;
-  }
-  return values === undefined ? row : { layout: row.layout, values };
+  return undefined;
 }
 
-function* changeNestedYielding(
-  value: string,
-  path: string,
-  change: Change,
-  listDepth: number,
-): Work<string> {
-  if (!isLarge(value)) return changeNested(value, cutRow(value), path, change, listDepth);
-  const row = yield* cutRowYielding(value);
-  if (row !== undefined) {
-    const changed = yield* changeRowYielding(row, path, change);
-    return changed === row ? value : joinRow(changed);
-  }
-  if (openerOf(value) !== "[") return value;
-  checkListDepth(listDepth);
-  const list = yield* rewriteEntries(
-    value,
-    (item) => changeNestedYielding(item, path, change, listDepth + 1),
-  );
-  return list.isChanged ? list.text : value;
+function changeItems(list: Utf8Text, path: Name, change: Change): Work<string | undefined> {
+  return rewriteItems(list, (row) => changeRow(row, path, change), "edit");
 }
 
-export function checkListDepth(listDepth: number): void {
-  if (listDepth < STEP_LIMITS.nestedLists) return;
-  throw new InvalidJsonError(
-    `the payload is nested too deeply: the limit is ${STEP_LIMITS.nestedLists} lists in a list`,
-  );
+/**
+ * Rewrites the objects in a list, and in the lists within it. The result has no space between its items. `edit`
+ * returns undefined if no object changes. `select` leaves out the items that cannot have fields, apart from null.
+ */
+export function* rewriteItems(
+  list: Utf8Text,
+  rewrite: (row: Row) => Work<Row>,
+  mode: "edit" | "select",
+  depth = 0,
+): Work<string | undefined> {
+  if (depth === STEP_LIMITS.nestedLists) {
+    throw new InvalidJsonError(
+      `the payload is nested too deeply: the limit is ${STEP_LIMITS.nestedLists} lists in a list`,
+    );
+  }
+  // Millions of small strings would take many times the memory of their text.
+  const joined: string[] = [];
+  const recent: string[] = [];
+  let chars = 0;
+  let yieldAt = list.start + YIELD_BYTES;
+  let isChanged = mode === "select";
+  for (const item of findItems(list) ?? []) {
+    if (item.end > yieldAt) {
+      yieldAt = item.end + YIELD_BYTES;
+      yield;
+    }
+    const row = Row.parse(item);
+    const isList = item.bytes[item.start] === OPEN_BRACKET;
+    const changed = isList
+      ? yield* rewriteItems(item, rewrite, mode, depth + 1)
+      : row && (yield* rewrite(row));
+    isChanged ||= changed !== row;
+    const text = `${changed ?? item}`;
+    if (mode === "select" && changed === undefined && text !== "null") continue;
+    if ((chars += text.length) > RECORD_LIMITS.payloadBytes) {
+      throw new InvalidJsonError(`the result is larger than ${RECORD_LIMITS.recordBytes} bytes`);
+    }
+    if (recent.push(text) === JOINED_ITEMS) joined.push(recent.splice(0).join());
+  }
+  return isChanged ? `[${joined.concat(recent).join()}]` : undefined;
 }
 
 /** Returns a new row, or undefined if a part of the path is not an object. */
-export function setInRow(row: Row, path: string, value: string): Row | undefined {
-  const { layout } = row;
-  const index = layout.indexOf(path);
-  if (index !== undefined) return { layout, values: replaceItem(row.values, index, trim(value)) };
-  const dot = path.indexOf(".");
-  if (dot < 0) return new ExtendedRow(layout.with(path), row, trim(value));
-  const name = path.slice(0, dot);
-  const outer = layout.indexOf(name);
-  const inner = outer === undefined ? cutRow("{}") : cutNested(row, outer);
-  const changed = inner && setInRow(inner, path.slice(dot + 1), value);
-  return changed && setInRow(row, name, joinRow(changed));
+export function setInRow(row: Row, path: Name, value: string): Row | undefined {
+  const index = row.indexOf(path);
+  const split = path.splits[0];
+  if (index >= 0 || split === undefined) return withField(row, index, path, trim(value));
+  const outer = row.indexOf(split.head);
+  const inner = outer < 0 ? NO_FIELDS : row.rowAt(outer);
+  const changed = inner && setInRow(inner, split.rest, value);
+  return changed && withField(row, outer, split.head, changed);
+}
+
+/** Replaces the value at `index`, or for -1 adds a last field. */
+function withField(row: Row, index: number, name: Name, value: FieldValue): Row {
+  if (index < 0) return row.with(append(row.keys, name), append(row.fields, value));
+  const fields = row.fields.slice();
+  fields[index] = value;
+  return row.with(row.keys, fields);
+}
+
+/** `concat` and the spread take several times as long for a short list. */
+function append<T>(items: readonly T[], item: T): T[] {
+  const longer = new Array<T>(items.length + 1);
+  for (let i = 0; i < items.length; i++) longer[i] = items[i] as T;
+  longer[items.length] = item;
+  return longer;
 }
 
 /** The readers of a row know the type of a value by its first character. */

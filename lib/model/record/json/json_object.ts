@@ -1,7 +1,8 @@
-import type { Work } from "../../../base/mod.ts";
+import { finish, type Work } from "../../../base/mod.ts";
+import type { ByteOutput } from "../bytes/byte_output.ts";
+import { Utf8Text } from "../bytes/utf8_text.ts";
 import {
   changeRow,
-  changeRowYielding,
   type Edit,
   Editing,
   type RenameOutcome,
@@ -9,15 +10,13 @@ import {
   setInRow,
   type Spell,
 } from "./changes.ts";
-import { type CutRow, cutRow, cutRowYielding, type Spacing } from "./cut_row.ts";
+import { InvalidJsonError } from "./json_text.ts";
 import type { Layout } from "./layout.ts";
-import type { Fit } from "./layout_matcher.ts";
-import { findLayout } from "./layout_tree.ts";
-import { ExtendedRow, joinRow, type Row, TextRow, valueChars, valueIn } from "./row.ts";
-import { InvalidJsonError } from "./scan.ts";
+import { Name } from "./name.ts";
+import { Row } from "./row.ts";
 
 /**
- * A JSON object as a row. Fields that are not edited stay as they were written: numbers keep their
+ * A JSON object that is being edited. Fields that are not edited stay as they were written: numbers keep their
  * digits, strings their escapes.
  *
  * A path such as `customer.email` names a field of a field, and also one whose name contains the
@@ -25,80 +24,46 @@ import { InvalidJsonError } from "./scan.ts";
  */
 export class JsonObject {
   #row: Row;
+  /** The text of `#row` with the space around it; undefined after an edit. */
+  #scanned: Utf8Text | undefined;
 
-  /** `isChecked`: all values are known to be valid JSON. */
-  private constructor(
-    row: Row,
-    /** The text of `#row`; undefined after an edit, until it is needed. */
-    private text: string | undefined,
-    private spacing: Spacing,
-    readonly isChecked: boolean,
-  ) {
+  constructor(row: Row, scanned: Utf8Text | undefined = undefined) {
     this.#row = row;
-  }
-
-  /** The values must be valid JSON without space around them. */
-  static ofRow(row: Row): JsonObject {
-    return new JsonObject(row, undefined, "none", true);
-  }
-
-  /** For a valid `text` with this layout. */
-  static ofFit({ layout, isCompact }: Omit<Fit, "pattern">, text: string): JsonObject {
-    const spacing = isCompact ? "none" : "after_commas";
-    return new JsonObject(new TextRow(layout, text), text, spacing, true);
+    this.#scanned = scanned;
   }
 
   /** Returns undefined if `text` is not a JSON object. */
-  static parse(text: string): JsonObject | undefined {
+  static parse(text: string | Utf8Text): JsonObject | undefined {
+    const scanned = typeof text === "string" ? Utf8Text.of(text) : text;
     try {
-      return JsonObject.#ofCut(cutRow(text), text);
+      const row = Row.parse(scanned);
+      return row && new JsonObject(row, scanned);
     } catch (error) {
       if (error instanceof InvalidJsonError) return undefined;
       throw error;
     }
-  }
-
-  /** Parses a large text, and yields in between. */
-  static *parseYielding(text: string): Work<JsonObject | undefined> {
-    try {
-      return JsonObject.#ofCut(yield* cutRowYielding(text), text);
-    } catch (error) {
-      if (error instanceof InvalidJsonError) return undefined;
-      throw error;
-    }
-  }
-
-  static #ofCut(row: CutRow | undefined, text: string): JsonObject | undefined {
-    return row && new JsonObject(row, text, row.spacing, row.isChecked);
   }
 
   copy(): JsonObject {
-    return new JsonObject(this.#row, this.text, this.spacing, this.isChecked);
-  }
-
-  /** Returns an object for a row that is made of the values of this one. */
-  withRow(row: Row): JsonObject {
-    return new JsonObject(row, undefined, "none", this.isChecked);
+    return new JsonObject(this.#row, this.#scanned);
   }
 
   get row(): Row {
     return this.#row;
   }
 
-  /** The layout with which `ofFit` reads the text again; undefined if there is none, or it is not worth keeping. */
-  get layout(): Layout | undefined {
-    const { layout } = this.#row;
-    return layout.isShared && this.isChecked && this.spacing !== "other" ? layout : undefined;
+  /** Whether all values are known to be valid JSON. */
+  get isChecked(): boolean {
+    return this.#row.index.isChecked;
   }
 
-  /** The text, if it need not be joined. */
-  get knownText(): string | undefined {
-    return this.text;
+  get layout(): Layout {
+    return this.#row.layout;
   }
 
-  /** The length of the text. */
-  get length(): number {
-    return this.text?.length ?? this.#row.layout.punctuationChars + valueChars(this.#row);
+  /** See `Row.size`. */
+  get size(): number {
+    return (this.#scanned ?? this.#row).size;
   }
 
   get names(): readonly string[] {
@@ -117,77 +82,78 @@ export class JsonObject {
 
   /** The text of a field's value. If there are several with this name, the last counts. */
   get(name: string): string | undefined {
-    const index = this.#row.layout.indexOf(name);
-    return index === undefined ? undefined : valueIn(this.#row, index);
+    // Slices of the whole text cost less than decoding each value.
+    this.#scanned?.toString();
+    const index = this.#row.indexOf(Name.of(name));
+    return index < 0 ? undefined : this.#row.textAt(index);
   }
 
   /** Edits every value at `path`, and returns whether there is any. */
   edit(path: string, edit: Edit, spell?: Spell): boolean {
     const editing = new Editing(edit, spell);
-    this.#replace(changeRow(this.#row, path, editing));
+    this.#replace(finish(changeRow(this.#row, Name.of(path), editing)));
     return editing.isFound;
   }
 
   /** Edits a large object, and yields in between. */
   *editYielding(path: string, edit: Edit, spell?: Spell): Work<boolean> {
     const editing = new Editing(edit, spell);
-    this.#replace(yield* changeRowYielding(this.#row, path, editing));
+    this.#replace(yield* changeRow(this.#row, Name.of(path), editing));
     return editing.isFound;
   }
 
   /** Renames every field at `path`. `taken`: an object has a field with the new name. */
   rename(path: string, newName: string): RenameOutcome {
-    const renaming = new Renaming(newName);
-    this.#replace(changeRow(this.#row, path, renaming));
+    const renaming = new Renaming(Name.of(newName));
+    this.#replace(finish(changeRow(this.#row, Name.of(path), renaming)));
     return renaming.outcome;
   }
 
-  /** Renames a field of a large object, and yields while it parses. */
+  /** Renames a field of a large object, and yields in between. */
   *renameYielding(path: string, newName: string): Work<RenameOutcome> {
-    const renaming = new Renaming(newName);
-    this.#replace(yield* changeRowYielding(this.#row, path, renaming));
+    const renaming = new Renaming(Name.of(newName));
+    this.#replace(yield* changeRow(this.#row, Name.of(path), renaming));
     return renaming.outcome;
   }
 
   /** Replaces or adds a value. Returns false if a part of the path is not an object. */
   set(path: string, value: string): boolean {
-    const row = setInRow(this.#row, path, value);
-    if (row === undefined) return false;
-    const text = this.spacing === "none" ? this.text : undefined;
-    this.#replace(row);
-    if (text !== undefined && row instanceof ExtendedRow) this.text = row.extendText(text);
-    return true;
+    const row = setInRow(this.#row, Name.of(path), value);
+    if (row !== undefined) this.#replace(row);
+    return row !== undefined;
   }
 
   /** Adds the fields of `rows` whose names are not taken. Their values must be valid JSON. */
   addMissing(rows: readonly Row[]): void {
     if (rows.length === 0) return;
-    const names = [...this.names];
-    const prefixes = [...this.prefixes];
-    const values = [...this.values];
-    const taken = new Set(names);
-    for (const row of rows) {
-      const { layout } = row;
+    const keys = [...this.#row.keys];
+    const fields = [...this.#row.fields];
+    const taken = new Set(this.names);
+    for (const { layout, values } of rows) {
       for (const name of layout.names) {
         if (taken.has(name)) continue;
         const index = layout.indexOf(name) as number;
         taken.add(name);
-        names.push(name);
-        prefixes.push(layout.prefixes[index] as string);
-        values.push(valueIn(row, index));
+        keys.push(layout.keys[index] as Name);
+        fields.push(values[index] as string);
       }
     }
-    this.#replace({ layout: findLayout(names, prefixes), values });
+    this.#replace(this.#row.with(keys, fields));
+  }
+
+  writeTo(output: ByteOutput): void {
+    const scanned = this.#scanned;
+    if (scanned === undefined) this.#row.writeTo(output);
+    else output.addPart(scanned, scanned.start, scanned.end);
   }
 
   toString(): string {
-    return this.text ??= joinRow(this.#row);
+    return (this.#scanned ?? this.#row).toString();
   }
 
   #replace(row: Row): void {
     if (row === this.#row) return;
     this.#row = row;
-    this.text = undefined;
-    this.spacing = "none";
+    this.#scanned = undefined;
   }
 }

@@ -1,157 +1,99 @@
-import { appendItem, removeItem, replaceItem } from "./items.ts";
-import { LayoutBudget } from "./layout_budget.ts";
-import { quoteString } from "./scan.ts";
+import { KIB, MIB } from "../../../base/mod.ts";
+import { Name } from "./name.ts";
 
 /** An index of the names costs about as much as so many searches. */
-const MAX_SEARCHES = 16;
-/** Estimates of the memory of a shared layout, with its index and separators. */
-const LAYOUT_BYTES = 512;
-const FIELD_BYTES = 96;
+export const MAX_SEARCHES = 16;
+/** The limits of the cache and of one layout in it, with the estimated memory of a name. */
+const CACHE_BYTES = 8 * MIB;
+const LAYOUT_BYTES = 256 * KIB;
+const NAME_BYTES = 384;
 
-/** The path `rest` continues in the value at `index`. */
-export type Branch = { readonly index: number; readonly rest: string };
-
-/** The results that a shared layout remembers. */
-class Derived {
-  readonly removals: Layout[] = [];
-  readonly renamings: Map<string, Layout>[] = [];
-  additions: Map<string, Layout> | undefined;
-  nestings: Map<string, Layout> | undefined;
-  branches: Map<string, readonly Branch[]> | undefined;
-  separators: readonly string[] | undefined;
-
-  constructor(readonly budget: LayoutBudget) {}
-}
-
-/**
- * The names of an object in their order; immutable. A shared layout has distinct names, and derives each changed form once.
- * Any other layout belongs to one record, and can repeat a name.
- */
+/** The names of an object in their order; immutable. A name can be repeated. */
 export class Layout {
-  /** The length of a compact object without its values. */
-  readonly punctuationChars: number;
-  readonly #derived: Derived | undefined;
+  readonly names: readonly string[];
+  /** Each name as it is written, up to its value. */
+  readonly prefixes: readonly string[];
+  readonly keys: readonly Name[];
+  #separators: readonly string[] | undefined;
   #indexes: Map<string, number> | undefined;
   #searchCount = 0;
 
-  /** `prefixes`: each name as it is written, up to its value. A shared layout is charged to `budget`. */
-  constructor(
-    readonly names: readonly string[],
-    readonly prefixes: readonly string[] = names.map(toPrefix),
-    budget: LayoutBudget | "unshared" = new LayoutBudget(),
-  ) {
-    let chars = Math.max(2, prefixes.length + 1);
-    for (let i = 0; i < prefixes.length; i++) chars += (prefixes[i] as string).length;
-    this.punctuationChars = chars;
-    if (budget === "unshared") return;
-    budget.charge(LAYOUT_BYTES + FIELD_BYTES * names.length + 4 * chars);
-    this.#derived = new Derived(budget);
+  /** `isShared`: many records have this instance, so a result for it is worth keeping. */
+  constructor(names: readonly (string | Name)[], readonly isShared: boolean = true) {
+    this.keys = names.map((name) => typeof name === "string" ? new Name(name) : name);
+    this.names = this.keys.map(({ text }) => text);
+    this.prefixes = this.keys.map(({ prefix }) => prefix);
   }
 
-  get isShared(): boolean {
-    return this.#derived !== undefined;
+  get hasRepeats(): boolean {
+    return this.#indexNames().size < this.names.length;
   }
 
   /** Returns the text between the previous value, or the opening brace, and this value. */
   separatorAt(index: number): string {
-    const derived = this.#derived;
-    if (derived === undefined) return toSeparator(this.prefixes[index] as string, index);
-    return (derived.separators ??= this.prefixes.map(toSeparator))[index] as string;
+    this.#separators ??= this.prefixes.map((prefix, i) => i === 0 ? prefix : `,${prefix}`);
+    return this.#separators[index] as string;
   }
 
   /** Returns the last field with this name. */
   indexOf(name: string): number | undefined {
-    if (this.#indexes !== undefined) return this.#indexes.get(name);
-    if (++this.#searchCount === MAX_SEARCHES) this.#indexes = indexNames(this.names);
+    if (++this.#searchCount > MAX_SEARCHES) return this.#indexNames().get(name);
     const index = this.names.lastIndexOf(name);
     return index < 0 ? undefined : index;
   }
 
-  /** Whether an earlier field has the name of this one. */
-  isRepeat(index: number): boolean {
-    return !this.isShared && this.names.indexOf(this.names[index] as string) < index;
-  }
-
-  /** Returns the fields that `path` leads into. A name can contain dots, so there can be several. */
-  findBranches(path: string): readonly Branch[] {
-    const derived = this.#derived;
-    const known = derived?.branches?.get(path);
-    if (known !== undefined) return known;
-    const branches: Branch[] = [];
-    for (let index = 0; index < this.names.length; index++) {
-      const name = this.names[index] as string;
-      if (name.length >= path.length || path[name.length] !== ".") continue;
-      if (path.startsWith(name)) branches.push({ index, rest: path.slice(name.length + 1) });
-    }
-    if (derived?.budget.admit()) {
-      derived.budget.charge(LAYOUT_BYTES);
-      (derived.branches ??= new Map()).set(path, branches);
-    }
-    return branches;
-  }
-
-  without(index: number): Layout {
-    const derived = this.#derived;
-    const known = derived?.removals[index];
-    if (known !== undefined) return known;
-    const layout = this.#derive(removeItem(this.names, index), removeItem(this.prefixes, index));
-    if (derived && layout.isShared) derived.removals[index] = layout;
+  /** Puts `start` before each name. Undefined unless the result can be shared. */
+  nestedIn(start: string): Layout | undefined {
+    const known = this.isShared ? nestings.get(this)?.get(start) : undefined;
+    if (known !== undefined || !this.isShared || !admit(this.keys, start.length)) return known;
+    const layout = new Layout(this.names.map((name) => start + name));
+    nestings.set(this, (nestings.get(this) ?? new Map()).set(start, layout));
     return layout;
   }
 
-  /** No field may have `name` yet. */
-  renamed(index: number, name: string): Layout {
-    const derived = this.#derived;
-    const known = derived?.renamings[index]?.get(name);
-    if (known !== undefined) return known;
-    const layout = this.#derive(
-      replaceItem(this.names, index, name),
-      replaceItem(this.prefixes, index, toPrefix(name)),
-    );
-    if (derived && layout.isShared) (derived.renamings[index] ??= new Map()).set(name, layout);
-    return layout;
-  }
-
-  /** Adds a last field. No field may have `name` yet. */
-  with(name: string): Layout {
-    const derived = this.#derived;
-    const known = derived?.additions?.get(name);
-    if (known !== undefined) return known;
-    const layout = this.#derive(
-      appendItem(this.names, name),
-      appendItem(this.prefixes, toPrefix(name)),
-    );
-    if (derived && layout.isShared) (derived.additions ??= new Map()).set(name, layout);
-    return layout;
-  }
-
-  /** Puts `start` before each name. */
-  nestedIn(start: string): Layout {
-    const derived = this.#derived;
-    const known = derived?.nestings?.get(start);
-    if (known !== undefined) return known;
-    const names = this.names.map((name) => start + name);
-    const layout = this.#derive(names, names.map(toPrefix));
-    if (derived && layout.isShared) (derived.nestings ??= new Map()).set(start, layout);
-    return layout;
-  }
-
-  #derive(names: readonly string[], prefixes: readonly string[]): Layout {
-    const budget = this.#derived?.budget;
-    return new Layout(names, prefixes, budget?.admit() ? budget : "unshared");
+  #indexNames(): ReadonlyMap<string, number> {
+    return this.#indexes ??= new Map(this.names.map((name, i) => [name, i]));
   }
 }
 
-export function toPrefix(name: string): string {
-  return `${quoteString(name)}:`;
+/** The names of a row, which need not be decoded to find their layout. */
+export interface WrittenNames {
+  hashNames(): number;
+  hasLayout(layout: Layout): boolean;
+  listNames(): Name[];
 }
 
-function toSeparator(prefix: string, index: number): string {
-  return index === 0 ? prefix : `,${prefix}`;
+/** The cache of the process, which changes no result. It starts again when it is full. */
+const byHash = new Map<number, Layout>();
+const nestings = new Map<Layout, Map<string, Layout>>();
+let cachedBytes = 0;
+let last = new Layout([]);
+/** A layout is shared from its second use on, so names that never repeat do not fill the cache. */
+const seenHashes = new Int32Array(4_096);
+
+export function findLayout(row: WrittenNames): Layout {
+  if (row.hasLayout(last)) return last;
+  const hash = row.hashNames() >>> 2;
+  const known = byHash.get(hash);
+  if (known !== undefined && row.hasLayout(known)) return last = known;
+  const names = row.listNames();
+  const isRepeated = seenHashes[hash % seenHashes.length] === hash;
+  seenHashes[hash % seenHashes.length] = hash;
+  if (!isRepeated || !admit(names, 0)) return new Layout(names, false);
+  byHash.set(hash, last = new Layout(names));
+  return last;
 }
 
-function indexNames(names: readonly string[]): Map<string, number> {
-  const indexes = new Map<string, number>();
-  for (let i = 0; i < names.length; i++) indexes.set(names[i] as string, i);
-  return indexes;
+function admit(names: readonly Name[], addedChars: number): boolean {
+  const bytes = names.reduce(
+    (sum, { prefix }) => sum + NAME_BYTES + 4 * (prefix.length + addedChars),
+    NAME_BYTES,
+  );
+  if (bytes > LAYOUT_BYTES) return false;
+  if ((cachedBytes += bytes) > CACHE_BYTES) {
+    byHash.clear();
+    nestings.clear();
+    cachedBytes = bytes;
+  }
+  return true;
 }

@@ -1,38 +1,28 @@
-/** Gives expressions the values of a valid row. */
+/** Gives expressions the values of a valid row. `path` is never empty. */
 import { ABSENT, parseForExpression, parseNumberForExpression } from "../../expressions/mod.ts";
-import { cutNested } from "./cut_row.ts";
-import { type Row, valueIn } from "./row.ts";
-import { unitAt } from "./scan.ts";
+import { Name } from "./name.ts";
+import type { Row } from "./row.ts";
 
 const QUOTE = 0x22;
 const MINUS = 0x2d;
 const NINE = 0x39;
-/** A longer number is parsed only once. */
+const WORDS: Readonly<Record<number, unknown>> = { 0x66: false, 0x6e: null, 0x74: true };
+/** A longer number or string is parsed only once. */
 const MAX_SHORT_CHARS = 20;
+const MAX_DECODED_CHARS = 256;
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 
-/** See `ConditionRecord.findField`. */
-export function readField(payload: Row, path: readonly string[]): unknown {
-  let row: Row | undefined = payload;
-  for (let depth = 0; row !== undefined; depth++) {
-    const index = row.layout.indexOf(path[depth] as string);
-    if (depth === path.length - 1) return index === undefined ? ABSENT : parseValue(row, index);
-    row = index === undefined ? undefined : cutNested(row, index);
-  }
-  return undefined;
-}
-
-/** See `ConditionRecord.findText`. `path` is not empty. */
-export function readFieldText(
+/** Calls `read` with the field at `path`. ABSENT if its object lacks it, and undefined if there is no such object. */
+export function readAt<T>(
   payload: Row | undefined,
   path: readonly string[],
-): string | undefined {
+  read: (row: Row, index: number) => T,
+): T | typeof ABSENT | undefined {
   let row = payload;
-  for (const [depth, name] of path.entries()) {
-    const index = row?.layout.indexOf(name);
-    if (row === undefined || index === undefined) return undefined;
-    if (depth === path.length - 1) return withoutSpace(valueIn(row, index));
-    row = cutNested(row, index);
+  for (let depth = 0; row !== undefined; depth++) {
+    const index = row.indexOf(Name.of(path[depth] as string));
+    if (depth === path.length - 1) return index < 0 ? ABSENT : read(row, index);
+    row = index < 0 ? undefined : row.rowAt(index);
   }
   return undefined;
 }
@@ -42,11 +32,16 @@ export function withoutSpace(json: string): string {
 }
 
 /** A loop can read a large value many times, and is charged only once for that. */
-function parseValue(row: Row, index: number): unknown {
-  const text = valueIn(row, index);
-  const first = unitAt(text, 0);
-  if (first === QUOTE && !text.includes("\\")) return text.slice(1, -1);
+export function parseValue(row: Row, index: number): unknown {
+  const first = row.openerAt(index);
+  const known = first in WORDS ? WORDS[first] : row.parsed?.get(index);
+  if (known !== undefined) return known;
+  const text = row.textAt(index, first === QUOTE ? 1 : 0);
+  const isPlain = first === QUOTE && !text.includes("\\");
+  if (isPlain && text.length <= MAX_DECODED_CHARS) return text;
   const isShortNumber = first >= MINUS && first <= NINE && text.length <= MAX_SHORT_CHARS;
   if (isShortNumber) return parseNumberForExpression(text);
-  return (row.parsed ??= [])[index] ??= parseForExpression(text);
+  const value = isPlain ? text : parseForExpression(first === QUOTE ? `"${text}"` : text);
+  (row.parsed ??= new Map()).set(index, value);
+  return value;
 }

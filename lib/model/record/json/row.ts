@@ -1,88 +1,284 @@
-import { appendItem } from "./items.ts";
-import type { Layout } from "./layout.ts";
-import { skipKnownValue, unitAt } from "./scan.ts";
+import { ByteOutput } from "../bytes/byte_output.ts";
+import { decodeRange, unitAt, Utf8Text } from "../bytes/utf8_text.ts";
+import { findLayout, type Layout, MAX_SEARCHES, type WrittenNames } from "./layout.ts";
+import { hasBytes, Name, type NameMap } from "./name.ts";
+import { indexObject } from "./parts.ts";
+import { ENTRY_INTS, JsonIndex, NAME_AT, TO_NEXT, VALUE_AT, VALUE_END } from "./scan.ts";
 
-/** An object as the JSON texts of its values. */
-export type Row = {
-  readonly layout: Layout;
-  readonly values: readonly string[];
-  /** The rows of the values that have been cut, by index. */
-  nested?: (Row | undefined)[] | undefined;
-  /** The values that expressions have parsed, by index. */
-  parsed?: unknown[] | undefined;
-};
+/** An object as the JSON texts of its values. They are valid, and have no space around them. */
+export type TextRow = { readonly layout: Layout; readonly values: readonly string[] };
 
-const SPACE = 0x20;
+/** The name and the value of a field. A number is an entry in the index of their row, and a string is JSON. */
+export type FieldKey = number | Name;
+export type FieldValue = number | string | Row;
 
-/** A valid JSON text with a known layout. Most pipelines read few of its values, so it is cut only up to those. */
-export class TextRow implements Row {
-  nested: Row["nested"];
-  #values: string[] | undefined;
-  #cutCount = 0;
-  /** The brace or comma before the first field that is not cut. */
-  #at = 0;
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
+const NO_INDEX = new JsonIndex(Utf8Text.of(""), new Int32Array(0), 0, false, true);
+const EDITED = -1;
+const OUTPUT = new ByteOutput();
 
-  constructor(readonly layout: Layout, private readonly text: string) {}
+/** The fields of a JSON object; immutable. A field that is not edited stays a range of the bytes that were scanned. */
+export class Row implements TextRow, WrittenNames {
+  /** The values that expressions have parsed, by position. */
+  parsed: Map<number, unknown> | undefined;
+  /** An object becomes a row here when it is first entered. */
+  #fields: readonly FieldValue[];
+  #ownsFields = false;
+  #layout: Layout | undefined;
+  #texts: readonly string[] | undefined;
+  #searchCount = 0;
 
-  get values(): readonly string[] {
-    return this.#cut(this.layout.names.length);
+  /** `entry`: that of the object in `index`, unless it is edited. */
+  private constructor(
+    readonly index: JsonIndex,
+    private readonly entry: number,
+    readonly keys: readonly FieldKey[],
+    fields: readonly FieldValue[],
+  ) {
+    this.#fields = fields;
   }
 
-  valueAt(index: number): string {
-    return this.#cut(index + 1)[index] as string;
+  static of({ layout, values }: TextRow): Row {
+    const row = Row.ofNames(layout.keys, values);
+    row.#layout = layout;
+    return row;
   }
 
-  #cut(count: number): string[] {
-    const { text, layout: { prefixes } } = this;
-    const values = this.#values ??= new Array<string>(prefixes.length);
-    for (; this.#cutCount < count; this.#cutCount++) {
-      const name = this.#at + (unitAt(text, this.#at + 1) === SPACE ? 2 : 1);
-      const start = name + (prefixes[this.#cutCount] as string).length;
-      this.#at = skipKnownValue(text, start);
-      values[this.#cutCount] = text.slice(start, this.#at);
+  static ofNames(names: readonly Name[], values: readonly string[]): Row {
+    const row = new Row(NO_INDEX, EDITED, names, values);
+    row.#texts = values;
+    return row;
+  }
+
+  /** Undefined if `text` is no object. Throws InvalidJsonError if its fields cannot be separated. */
+  static parse(text: string | Utf8Text): Row | undefined {
+    const index = indexObject(typeof text === "string" ? Utf8Text.of(text) : text);
+    return index && Row.#ofEntry(index, index.root);
+  }
+
+  static #ofEntry(index: JsonIndex, entry: number): Row {
+    const { entries } = index;
+    const end = entry + (entries[entry + TO_NEXT] as number);
+    let count = 0;
+    for (let at = entry + ENTRY_INTS; at < end; at += entries[at + TO_NEXT] as number) count++;
+    const keys = new Array<number>(count);
+    for (let i = 0, at = entry + ENTRY_INTS; i < count; at += entries[at + TO_NEXT] as number) {
+      keys[i++] = at;
     }
-    return values;
+    return new Row(index, entry, keys, keys);
   }
-}
 
-/** A row with a new last field. */
-export class ExtendedRow implements Row {
-  nested: Row["nested"];
-  #values: readonly string[] | undefined;
+  /** Returns a row with other fields. Their numbers refer to the index of this row. */
+  with(keys: readonly FieldKey[], fields: readonly FieldValue[]): Row {
+    const row = new Row(this.index, EDITED, keys, fields);
+    if (keys === this.keys) row.#layout = this.#layout;
+    return row;
+  }
 
-  constructor(readonly layout: Layout, readonly row: Row, readonly added: string) {}
+  get fields(): readonly FieldValue[] {
+    return this.#fields;
+  }
+
+  get layout(): Layout {
+    return this.#layout ??= findLayout(this);
+  }
 
   get values(): readonly string[] {
-    return this.#values ??= appendItem(this.row.values, this.added);
+    if (this.#texts !== undefined) return this.#texts;
+    // Slices of the whole text cost less than decoding each value.
+    this.index.text.toString();
+    const texts = new Array<string>(this.keys.length);
+    for (let i = 0; i < texts.length; i++) texts[i] = this.textAt(i);
+    return this.#texts = texts;
   }
 
-  /** Returns the text of this row, given the compact text of the shorter one. */
-  extendText(text: string): string {
-    const { layout } = this;
-    return text.slice(0, -1) + `${layout.separatorAt(layout.names.length - 1)}${this.added}}`;
+  /** The bytes of its text. A character of a new name or value counts as one byte. */
+  get size(): number {
+    if (this.entry !== EDITED) return this.#sizeOf(this.entry);
+    const { keys, index: { entries } } = this;
+    let size = Math.max(2, keys.length + 1);
+    for (let i = 0; i < keys.length; i++) {
+      const key = keys[i] as FieldKey;
+      const field = this.#fields[i] as FieldValue;
+      if (typeof key !== "number") size += key.prefix.length;
+      else size += (entries[key + VALUE_AT] as number) - (entries[key + NAME_AT] as number);
+      if (typeof field === "number") size += this.#sizeOf(field);
+      else size += typeof field === "string" ? field.length : field.size;
+    }
+    return size;
   }
 
-  valueAt(index: number): string {
-    return index === this.layout.names.length - 1 ? this.added : valueIn(this.row, index);
+  /** Returns the last field with this name, or -1. */
+  indexOf(name: Name): number {
+    const hasLayout = this.#layout !== undefined || ++this.#searchCount > MAX_SEARCHES;
+    if (hasLayout) return this.layout.indexOf(name.text) ?? -1;
+    let i = this.keys.length - 1;
+    while (i >= 0 && !this.hasName(i, name)) i--;
+    return i;
   }
-}
 
-/** The length of all values together. */
-export function valueChars(row: Row): number {
-  if (row instanceof ExtendedRow) return valueChars(row.row) + row.added.length;
-  let length = 0;
-  for (const value of row.values) length += value.length;
-  return length;
-}
+  /** `name` must have its usual prefix. */
+  hasName(i: number, name: Name): boolean {
+    const key = this.keys[i] as FieldKey;
+    if (typeof key !== "number") return key.text === name.text;
+    const { entries, text, hasEscapedNames } = this.index;
+    if (hasEscapedNames) return this.layout.names[i] === name.text;
+    const start = entries[key + NAME_AT] as number;
+    const count = name.bytes.length - 1;
+    const fits = start + count < (entries[key + VALUE_AT] as number);
+    return fits && hasBytes(text.bytes, start, name, count);
+  }
 
-export function valueIn(row: Row, index: number): string {
-  return row instanceof TextRow || row instanceof ExtendedRow
-    ? row.valueAt(index)
-    : row.values[index] as string;
+  /** Returns the value of `map` for the name of a field. */
+  lookUp<T>(i: number, map: NameMap<T>): T | undefined {
+    const key = this.keys[i] as FieldKey;
+    if (typeof key !== "number") return map.byText.get(key.text);
+    const { entries, text: { bytes }, hasEscapedNames } = this.index;
+    if (hasEscapedNames) return map.byText.get(this.layout.names[i] as string);
+    let end = (entries[key + VALUE_AT] as number) - 1;
+    while (bytes[end - 1] !== QUOTE) end--;
+    return map.find(bytes, entries[key + NAME_AT] as number, end);
+  }
+
+  nameAt(i: number): Name {
+    const key = this.#layout?.keys[i] ?? this.keys[i] as FieldKey;
+    if (typeof key !== "number") return key;
+    const { entries, text } = this.index;
+    return Name.parse(decodeRange(text.bytes, entries[key + NAME_AT]!, entries[key + VALUE_AT]!));
+  }
+
+  /** The first character of a value, which tells its type. */
+  openerAt(i: number): number {
+    const field = this.#fields[i] as FieldValue;
+    if (typeof field !== "number") return typeof field === "string" ? unitAt(field, 0) : OPEN_BRACE;
+    return this.index.text.bytes[this.index.entries[field + VALUE_AT] as number] as number;
+  }
+
+  /** The JSON of a value, without `margin` characters of ASCII at each end. */
+  textAt(i: number, margin = 0): string {
+    const field = this.#fields[i] as FieldValue;
+    if (typeof field !== "number") return margin === 0 ? `${field}` : `${field}`.slice(1, -1);
+    const { entries, text } = this.index;
+    return text.slice(entries[field + VALUE_AT]! + margin, entries[field + VALUE_END]! - margin);
+  }
+
+  bytesAt(i: number): Utf8Text {
+    const field = this.#fields[i] as FieldValue;
+    if (typeof field !== "number") return Utf8Text.of(`${field}`);
+    const { entries, text } = this.index;
+    return text.part(entries[field + VALUE_AT] as number, entries[field + VALUE_END] as number);
+  }
+
+  /** Undefined if the value is no object. Throws InvalidJsonError, as `parse` does. */
+  rowAt(i: number): Row | undefined {
+    const field = this.#fields[i] as FieldValue;
+    if (typeof field === "object") return field;
+    if (this.openerAt(i) !== OPEN_BRACE) return undefined;
+    const isIndexed = typeof field === "number" && this.index.isChecked;
+    const row = isIndexed ? Row.#ofEntry(this.index, field) : Row.parse(this.bytesAt(i)) as Row;
+    if (!this.#ownsFields) this.#fields = this.#fields.slice();
+    this.#ownsFields = true;
+    return (this.#fields as FieldValue[])[i] = row;
+  }
+
+  /** Adds the text. An edited object has no space between its fields. */
+  writeTo(output: ByteOutput): void {
+    if (this.entry !== EDITED) return this.#writeRange(output, this.entry, VALUE_AT, this.entry);
+    const { keys, index: { entries } } = this;
+    output.addByte(OPEN_BRACE);
+    for (let i = 0; i < keys.length; i++) {
+      if (i > 0) output.addByte(COMMA);
+      const key = keys[i] as FieldKey;
+      if (typeof key === "number" && this.#isAsScanned(i)) {
+        // Neighbours are copied as one range.
+        while (this.#isAsScanned(i + 1) && this.#followsComma(i + 1)) i++;
+        this.#writeRange(output, key, NAME_AT, keys[i] as number);
+        continue;
+      }
+      if (typeof key !== "number") output.addText(key.prefix);
+      else output.addPart(this.index.text, entries[key + NAME_AT]!, entries[key + VALUE_AT]!);
+      const field = this.#fields[i] as FieldValue;
+      if (typeof field === "number") this.#writeRange(output, field, VALUE_AT, field);
+      else if (typeof field === "string") output.addText(field);
+      else field.writeTo(output);
+    }
+    output.addByte(CLOSE_BRACE);
+  }
+
+  toString(): string {
+    const { entry, index: { entries, text } } = this;
+    if (entry !== EDITED) {
+      return text.slice(entries[entry + VALUE_AT]!, entries[entry + VALUE_END]!);
+    }
+    if (this.#texts !== undefined && this.#layout !== undefined) return joinRow(this);
+    this.writeTo(OUTPUT.clear());
+    return decodeRange(OUTPUT.bytes, 0, OUTPUT.size);
+  }
+
+  hashNames(): number {
+    const { entries, text } = this.index;
+    let hash = 0;
+    for (const key of this.keys) {
+      const isEntry = typeof key === "number";
+      const bytes = isEntry ? text.bytes : key.bytes;
+      const end = isEntry ? entries[key + VALUE_AT] as number : bytes.length;
+      for (let at = isEntry ? entries[key + NAME_AT] as number : 0; at < end; at++) {
+        hash = Math.imul(hash ^ bytes[at] as number, 0x01000193);
+      }
+    }
+    return hash;
+  }
+
+  hasLayout({ keys: names }: Layout): boolean {
+    const { keys, index: { entries, text } } = this;
+    if (names.length !== keys.length) return false;
+    for (let i = 0; i < keys.length; i++) {
+      const key = keys[i] as FieldKey;
+      const name = names[i] as Name;
+      if (typeof key === "number") {
+        const start = entries[key + NAME_AT] as number;
+        const count = (entries[key + VALUE_AT] as number) - start;
+        if (count !== name.bytes.length || !hasBytes(text.bytes, start, name, count)) return false;
+      } else if (key !== name && key.prefix !== name.prefix) return false;
+    }
+    return true;
+  }
+
+  listNames(): Name[] {
+    return this.keys.map((_, i) => this.nameAt(i));
+  }
+
+  #sizeOf(entry: number): number {
+    const { entries } = this.index;
+    return (entries[entry + VALUE_END] as number) - (entries[entry + VALUE_AT] as number);
+  }
+
+  #isAsScanned(i: number): boolean {
+    if (i === this.keys.length) return false;
+    const field = this.#fields[i] as FieldValue;
+    if (typeof field !== "object") return field === this.keys[i];
+    return field.entry === this.keys[i] && field.index === this.index;
+  }
+
+  /** Whether only a comma stands between a field and the one before it, in the scanned text. */
+  #followsComma(i: number): boolean {
+    const { keys, index: { entries } } = this;
+    const end = entries[(keys[i - 1] as number) + VALUE_END] as number;
+    return entries[(keys[i] as number) + NAME_AT] === end + 1;
+  }
+
+  /** Copies from the name or the value of the entry `first` to the end of `last`. */
+  #writeRange(output: ByteOutput, first: number, from: number, last: number): void {
+    const { entries, text } = this.index;
+    output.addPart(text, entries[first + from] as number, entries[last + VALUE_END] as number);
+  }
 }
 
 /** Returns the text of a row, without space between its fields. */
-export function joinRow({ layout, values }: Row): string {
+export function joinRow({ layout, values }: TextRow): string {
   let text = "{";
   for (let i = 0; i < values.length; i++) text += layout.separatorAt(i) + values[i];
   return `${text}}`;

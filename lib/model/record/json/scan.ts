@@ -1,198 +1,241 @@
-/** Finds the boundaries of JSON values in text without parsing them. */
-import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
+/**
+ * The scanner of JSON. It checks bytes as `JSON.parse` checks text, and can note the place of each field in an index.
+ * It takes about 1 ns per byte, so it needs no pause. A result below 0 is `~place` of the first error.
+ */
+import type { Utf8Text } from "../bytes/utf8_text.ts";
 
-export { quoteString } from "../../expressions/mod.ts";
+const TAB = 0x09;
+const NEWLINE = 0x0a;
+const RETURN = 0x0d;
+const SPACE = 0x20;
+const QUOTE = 0x22;
+const PLUS = 0x2b;
+const COMMA = 0x2c;
+const MINUS = 0x2d;
+const POINT = 0x2e;
+const ZERO = 0x30;
+const COLON = 0x3a;
+const OPEN_BRACKET = 0x5b;
+const BACKSLASH = 0x5c;
+const SMALL_E = 0x65;
+const SMALL_U = 0x75;
+const OPEN_BRACE = 0x7b;
+/** A closing bracket or brace follows the opening one by so much in ASCII. */
+const TO_CLOSER = 2;
+/** The bytes of `true`, `null` and `fals`, in little-endian order. */
+const TRUE_WORD = 0x65757274;
+const NULL_WORD = 0x6c6c756e;
+const FALS_WORD = 0x736c6166;
+const IS_ESCAPE = toByteSet('"\\/bfnrt');
+const IS_HEX = toByteSet("0123456789abcdefABCDEF");
 
-/** The text ends within a value, or has no value where one must be. */
-export class InvalidJsonError extends Error {
-  override readonly name = "InvalidJsonError";
-}
+/** An entry of an index has the start of its name, the range of its value, and the distance to the next field. */
+export const NAME_AT = 0;
+export const VALUE_AT = 1;
+export const VALUE_END = 2;
+export const TO_NEXT = 3;
+export const ENTRY_INTS = 4;
 
-const [QUOTE, BACKSLASH, COMMA, COLON] = [0x22, 0x5c, 0x2c, 0x3a];
-const [OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = [0x7b, 0x7d, 0x5b, 0x5d];
-const SCALAR = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
-const PLAIN_STRING = /^"[ !#-[\]-\uffff]*"$/;
-
-/** A member of an object, or an item of a list, whose key is "". */
-export type Entry = {
-  /** With its key, as it was written. */
-  readonly text: string;
-  readonly key: string;
-  /** Where the value starts in `text`. */
-  readonly valueAt: number;
-};
-
-/** Members of the object that `text` consists of; undefined if it is not an object. */
-export function membersOf(text: string): Entry[] | undefined {
-  return entriesOf(text, OPEN_BRACE, CLOSE_BRACE);
-}
-
-/** Items of the list that `text` consists of; undefined if it is not a list. */
-export function itemsOf(text: string): Entry[] | undefined {
-  return entriesOf(text, OPEN_BRACKET, CLOSE_BRACKET);
-}
-
-function entriesOf(text: string, open: number, close: number): Entry[] | undefined {
-  let at = skipSpace(text, 0);
-  if (unitAt(text, at) !== open) return undefined;
-  const entries: Entry[] = [];
-  at = skipSpace(text, at + 1);
-  if (unitAt(text, at) !== close) {
-    for (;;) {
-      const start = at;
-      let key = "";
-      if (open === OPEN_BRACE) {
-        const end = skipString(text, at);
-        key = keyOf(text, at, end);
-        at = skipSpace(text, end);
-        if (unitAt(text, at) !== COLON) throw invalid(text, at);
-        at = skipSpace(text, at + 1);
-      }
-      const end = skipValue(text, at);
-      entries.push({ text: text.slice(start, end), key, valueAt: at - start });
-      at = skipSpace(text, end);
-      if (unitAt(text, at) !== COMMA) break;
-      at = skipSpace(text, at + 1);
-    }
-    if (unitAt(text, at) !== close) throw invalid(text, at);
-  }
-  if (skipSpace(text, at + 1) < text.length) throw invalid(text, at + 1);
-  return entries;
-}
+/** Indexes share a table, which the garbage collector frees after the last of them. So an index never expires. */
+const TABLE_INTS = 8_192;
+let table = new Int32Array(0);
+let tableSize = 0;
+/** The places of the last escape and of the last name with one, in the current scan. */
+let escapeAt = -1;
+let escapedNameAt = -1;
+/** For each open object or list: twice its entry, plus 1 for a list. */
+let opened = new Int32Array(64);
+const KEPT_DEPTH = 65_536;
 
 /**
- * The entries of a large object or list, one at a time. Undefined between them is a chance to pause.
- * `entriesOf` does not use it, since a generator would slow down the usual small records.
+ * The places of a value and of its fields, in the order of the text. Lists are not entered, which limits an index to
+ * 16 bytes per field, and so to about three times the text.
  */
-export function* scanEntries(text: string): Generator<Entry | void, void, void> {
-  let at = skipSpace(text, 0);
-  const close = unitAt(text, at) === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
-  at = skipSpace(text, at + 1);
-  for (let hasMore = unitAt(text, at) !== close; hasMore;) {
-    const start = at;
-    let key = "";
-    if (close === CLOSE_BRACE) {
-      const end = skipString(text, at);
-      key = keyOf(text, at, end);
-      at = skipSpace(text, end);
-      if (unitAt(text, at) !== COLON) throw invalid(text, at);
-      at = skipSpace(text, at + 1);
+export class JsonIndex {
+  /** An index that is not checked has only the fields of the value itself, and these can be invalid within. */
+  constructor(
+    readonly text: Utf8Text,
+    readonly entries: Int32Array,
+    readonly root: number,
+    readonly hasEscapedNames: boolean,
+    readonly isChecked: boolean,
+  ) {}
+
+  get start(): number {
+    return this.entries[this.root + VALUE_AT] as number;
+  }
+
+  get end(): number {
+    return this.entries[this.root + VALUE_END] as number;
+  }
+}
+
+/** Checks the value at `start`, and returns its end. */
+export function skipValue(text: Utf8Text, start: number): number {
+  return scan(text, start, false, false);
+}
+
+/** As `skipValue`, but a line break within the value is an error. */
+export function skipValueInLine(text: Utf8Text, start: number): number {
+  return scan(text, start, false, true);
+}
+
+/** Checks and indexes the value at `start`. Undefined if it is invalid. */
+export function indexValue(text: Utf8Text, start: number): JsonIndex | undefined {
+  escapeAt = escapedNameAt = -1;
+  const size = scan(text, start, true, false);
+  if (size < 0) return undefined;
+  const index = new JsonIndex(text, table, tableSize, escapedNameAt >= 0, true);
+  tableSize += size;
+  if (table.length > TABLE_INTS) replaceTable(0);
+  return index;
+}
+
+/** Returns the end of the value, or with `isIndexed` the size of its index, which starts at `tableSize`. */
+function scan(text: Utf8Text, start: number, isIndexed: boolean, isLine: boolean): number {
+  const { bytes, view, end } = text;
+  if (opened.length > KEPT_DEPTH) opened = new Int32Array(64);
+  let stack = opened;
+  let entries = table;
+  let root = tableSize;
+  let size = 0;
+  let depth = 0;
+  /** Values at this depth and below get no entry. */
+  let hiddenDepth = isIndexed ? end + 1 : 0;
+  let isInObject = false;
+  for (let at = start;;) {
+    if (byteAt(bytes, at, end) <= SPACE) at = skipSpace(text, at, isLine);
+    const nameAt = at;
+    if (isInObject) {
+      if (byteAt(bytes, at, end) !== QUOTE) return ~at;
+      if ((at = skipString(bytes, view, at, end)) < 0) return at;
+      if (escapeAt > nameAt && depth < hiddenDepth) escapedNameAt = nameAt;
+      if (byteAt(bytes, at, end) !== COLON) {
+        if (byteAt(bytes, at = skipSpace(text, at, isLine), end) !== COLON) return ~at;
+      }
+      if (byteAt(bytes, ++at, end) <= SPACE) at = skipSpace(text, at, isLine);
     }
-    const isNested = text[at] === "{" || text[at] === "[";
-    const end = isNested ? yield* skipNestedYielding(text, at) : skipValue(text, at);
-    yield { text: text.slice(start, end), key, valueAt: at - start };
-    at = skipSpace(text, end);
-    hasMore = unitAt(text, at) === COMMA;
-    if (hasMore) at = skipSpace(text, at + 1);
-  }
-  if (unitAt(text, at) !== close) throw invalid(text, at);
-  if (skipSpace(text, at + 1) < text.length) throw invalid(text, at + 1);
-}
-
-/** The first character of the value that `text` consists of. */
-export function openerOf(text: string): string {
-  return text.charAt(skipSpace(text, 0));
-}
-
-export function keyOf(text: string, start: number, end: number): string {
-  const key = text.slice(start + 1, end - 1);
-  return key.includes("\\") ? stringOf(text.slice(start, end)) : key;
-}
-
-/** The value of a JSON string. The scan does not look inside strings, so it can be invalid. */
-export function stringOf(json: string): string {
-  if (PLAIN_STRING.test(json)) return json.slice(1, -1);
-  try {
-    return String(JSON.parse(json));
-  } catch {
-    throw new InvalidJsonError("invalid JSON: a string has a control character or a wrong escape");
-  }
-}
-
-export function skipSpace(text: string, from: number): number {
-  let at = from;
-  // One read beyond the end would make V8 stop inlining all reads.
-  for (; at < text.length; at++) {
-    const unit = unitAt(text, at);
-    if (unit !== 0x20 && unit !== 0x0a && unit !== 0x0d && unit !== 0x09) break;
-  }
-  return at;
-}
-
-/** Returns the end of the string that starts at `start`. */
-function skipString(text: string, start: number): number {
-  if (unitAt(text, start) !== QUOTE) throw invalid(text, start);
-  for (let end = text.indexOf('"', start + 1); end > 0; end = text.indexOf('"', end + 1)) {
-    let slashes = 0;
-    while (unitAt(text, end - 1 - slashes) === BACKSLASH) slashes++;
-    if (slashes % 2 === 0) return end + 1;
-  }
-  throw invalid(text, text.length);
-}
-
-function skipValue(text: string, start: number): number {
-  const first = unitAt(text, start);
-  if (first === QUOTE) return skipString(text, start);
-  if (first === OPEN_BRACE || first === OPEN_BRACKET) return skipNested(text, start);
-  const { length } = text;
-  let end = start;
-  while (end < length && !isEndOfScalar(unitAt(text, end))) end++;
-  if (!SCALAR.test(text.slice(start, end))) throw invalid(text, start);
-  return end;
-}
-
-/** Returns the end of a value of a valid object that has no space before its commas and its closing brace. */
-export function skipKnownValue(text: string, start: number): number {
-  const first = unitAt(text, start);
-  if (first === QUOTE) return skipString(text, start);
-  if (first === OPEN_BRACE || first === OPEN_BRACKET) return skipNested(text, start);
-  const comma = text.indexOf(",", start);
-  return comma < 0 ? text.length - 1 : comma;
-}
-
-function isEndOfScalar(unit: number): boolean {
-  return unit === COMMA || unit === CLOSE_BRACE || unit === CLOSE_BRACKET || unit <= 0x20;
-}
-
-/** Counts brackets without telling braces from brackets: what is inside stays as it was written. */
-function skipNested(text: string, start: number): number {
-  const nesting = { at: start, depth: 0 };
-  advance(text, nesting, text.length);
-  return nesting.at;
-}
-
-function* skipNestedYielding(text: string, start: number): Work<number> {
-  const nesting = { at: start, depth: 0 };
-  while (!advance(text, nesting, Math.min(text.length, nesting.at + STEP_LIMITS.unpausedChars))) {
-    yield;
-  }
-  return nesting.at;
-}
-
-/** Moves `nesting` to the end of its value, or else to about `until`. Returns whether the value has ended. */
-function advance(text: string, nesting: { at: number; depth: number }, until: number): boolean {
-  let { at, depth } = nesting;
-  for (; at < until; at++) {
-    const unit = unitAt(text, at);
-    if (unit === QUOTE) at = skipString(text, at) - 1;
-    else if (unit === OPEN_BRACE || unit === OPEN_BRACKET) depth++;
-    else if ((unit === CLOSE_BRACE || unit === CLOSE_BRACKET) && --depth === 0) {
-      nesting.at = at + 1;
-      return true;
+    const entry = size;
+    if (depth < hiddenDepth) {
+      if (root + (size += ENTRY_INTS) > entries.length) {
+        entries = replaceTable(entry);
+        root = 0;
+      }
+      entries[root + entry + NAME_AT] = nameAt;
+      entries[root + entry + VALUE_AT] = at;
+    }
+    const first = byteAt(bytes, at, end);
+    if (first === QUOTE) at = skipString(bytes, view, at, end);
+    else if (first !== OPEN_BRACE && first !== OPEN_BRACKET) at = skipScalar(bytes, view, at, end);
+    else {
+      if (byteAt(bytes, ++at, end) <= SPACE) at = skipSpace(text, at, isLine);
+      if (byteAt(bytes, at, end) !== first + TO_CLOSER) {
+        if (depth === stack.length) stack = opened = copyInto(new Int32Array(2 * depth), stack);
+        isInObject = first === OPEN_BRACE;
+        stack[depth++] = entry << 1 | (isInObject ? 0 : 1);
+        if (!isInObject && depth < hiddenDepth) hiddenDepth = depth;
+        continue;
+      }
+      at++;
+    }
+    if (at < 0) return at;
+    for (let ended = entry;;) {
+      if (depth < hiddenDepth) {
+        entries[root + ended + VALUE_END] = at;
+        entries[root + ended + TO_NEXT] = size - ended;
+      }
+      if (depth === 0) return isIndexed ? size : at;
+      let next = byteAt(bytes, at, end);
+      if (next <= SPACE) next = byteAt(bytes, at = skipSpace(text, at, isLine), end);
+      at++;
+      if (next === COMMA) break;
+      if (next !== (isInObject ? OPEN_BRACE : OPEN_BRACKET) + TO_CLOSER) return ~(at - 1);
+      if (depth === hiddenDepth) hiddenDepth = end + 1;
+      ended = (stack[--depth] as number) >> 1;
+      isInObject = depth > 0 && ((stack[depth - 1] as number) & 1) === 0;
     }
   }
-  if (at >= text.length) throw invalid(text, text.length);
-  nesting.at = at;
-  nesting.depth = depth;
-  return false;
 }
 
-function invalid(text: string, at: number): InvalidJsonError {
-  const found = at >= text.length ? "the end" : JSON.stringify(text.slice(at, at + 10));
-  return new InvalidJsonError(`invalid JSON at character ${at + 1}: ${found}`);
+/** Starts a table with the `keptInts` of an unfinished index. */
+function replaceTable(keptInts: number): Int32Array<ArrayBuffer> {
+  const kept = table.subarray(tableSize, tableSize + keptInts);
+  tableSize = 0;
+  return table = copyInto(new Int32Array(Math.max(TABLE_INTS, 2 * keptInts)), kept);
 }
 
-/** V8 has many kinds of strings. Where more than four occur, `text.charCodeAt` looks the method up at each call. */
-export function unitAt(text: string, at: number): number {
-  return String.prototype.charCodeAt.call(text, at);
+function copyInto(larger: Int32Array<ArrayBuffer>, ints: Int32Array): Int32Array<ArrayBuffer> {
+  larger.set(ints);
+  return larger;
+}
+
+/** Returns 0 at the end, which is valid nowhere in JSON. */
+function byteAt(bytes: Uint8Array, at: number, end: number): number {
+  return at < end ? bytes[at] as number : 0;
+}
+
+export function skipSpace({ bytes, end }: Utf8Text, start: number, isLine = false): number {
+  for (let at = start;; at++) {
+    const byte = byteAt(bytes, at, end);
+    const isBreak = byte === NEWLINE || byte === RETURN;
+    if (isBreak ? isLine : byte !== SPACE && byte !== TAB) return at;
+  }
+}
+
+function skipString(bytes: Uint8Array, view: DataView, start: number, end: number): number {
+  let at = start + 1;
+  for (; at + 4 <= end; at += 4) {
+    // The lowest set bit marks the first quote, backslash or control character among four bytes.
+    const word = view.getInt32(at, true);
+    const marks = ((word ^ 0x02020202) - 0x21212121 | (word ^ 0x5c5c5c5c) - 0x01010101) & ~word &
+      0x80808080;
+    if (marks === 0) continue;
+    at += (31 - Math.clz32(marks & -marks)) >> 3;
+    if (bytes[at] === QUOTE) return at + 1;
+    break;
+  }
+  return skipEscapes(bytes, at, end);
+}
+
+/** Continues a string at an escape, at an error, or near the end of the text. */
+function skipEscapes(bytes: Uint8Array, start: number, end: number): number {
+  for (let at = start;; at++) {
+    const byte = byteAt(bytes, at, end);
+    if (byte === QUOTE) return at + 1;
+    if (byte < SPACE) return ~at;
+    if (byte !== BACKSLASH) continue;
+    escapeAt = at;
+    const letter = byteAt(bytes, ++at, end);
+    if (IS_ESCAPE[letter] === 1) continue;
+    for (let i = 0; i < 4; i++) {
+      if (letter !== SMALL_U || IS_HEX[byteAt(bytes, ++at, end)] !== 1) return ~escapeAt;
+    }
+  }
+}
+
+/** A number ends before a point or an exponent that has no digits. */
+function skipScalar(bytes: Uint8Array, view: DataView, start: number, end: number): number {
+  const first = byteAt(bytes, start, end);
+  if (first > COLON) {
+    const word = start + 4 <= end ? view.getInt32(start, true) : 0;
+    if (word === TRUE_WORD || word === NULL_WORD) return start + 4;
+    return word === FALS_WORD && byteAt(bytes, start + 4, end) === SMALL_E ? start + 5 : ~start;
+  }
+  const whole = first === MINUS ? start + 1 : start;
+  let at = byteAt(bytes, whole, end) === ZERO ? whole + 1 : skipDigits(bytes, whole, end, ~start);
+  if (at < 0) return at;
+  if (byteAt(bytes, at, end) === POINT) at = skipDigits(bytes, at + 1, end, at);
+  if ((byteAt(bytes, at, end) | 0x20) !== SMALL_E) return at;
+  const sign = byteAt(bytes, at + 1, end);
+  return skipDigits(bytes, sign === PLUS || sign === MINUS ? at + 2 : at + 1, end, at);
+}
+
+function skipDigits(bytes: Uint8Array, start: number, end: number, ifNone: number): number {
+  let at = start;
+  while (byteAt(bytes, at, end) - ZERO >>> 0 < 10) at++;
+  return at > start ? at : ifNone;
+}
+
+function toByteSet(chars: string): Uint8Array {
+  return Uint8Array.from({ length: 256 }, (_, it) => +chars.includes(String.fromCharCode(it)));
 }

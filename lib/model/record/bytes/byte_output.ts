@@ -1,9 +1,11 @@
 import { Buffer } from "node:buffer";
+import { encodeAt, type Utf8Text } from "./utf8_text.ts";
 
 /** Copies move four bytes at a time, so they read and write a little beyond their end. */
 export const SLACK_BYTES = 8;
 const KEPT_BYTES = 16 * 1024 ** 2;
-const ENCODER = new TextEncoder();
+/** The runtime copies a longer range faster than a loop. */
+const LOOP_COPIED_BYTES = 256;
 
 /** Bytes that are being written. A loop sets `bytes` directly, after `reserve`, and then moves `size`. */
 export class ByteOutput {
@@ -44,8 +46,16 @@ export class ByteOutput {
   addText(text: string): void {
     // A UTF-16 unit has at most 3 bytes in UTF-8.
     this.reserve(3 * text.length);
-    if (text.length <= 64 && this.#addAscii(text)) return;
-    this.size += ENCODER.encodeInto(text, this.bytes.subarray(this.size)).written;
+    this.size = encodeAt(text, this.bytes, this.size);
+  }
+
+  /** Copies a range of `text.bytes`, which need no slack. */
+  addPart({ bytes, view }: Utf8Text, start: number, end: number): void {
+    if (end - start > LOOP_COPIED_BYTES || end + SLACK_BYTES > bytes.length) {
+      return this.addBytes(bytes.subarray(start, end));
+    }
+    this.reserve(end - start);
+    this.size = copyRange(view, start, end, this.view, this.size);
   }
 
   /** Valid until the next change. */
@@ -55,18 +65,6 @@ export class ByteOutput {
 
   copy(): Buffer {
     return Buffer.from(this.bytes.buffer.slice(0, this.size));
-  }
-
-  /** A loop copies a short text faster than a call of the runtime. */
-  #addAscii(text: string): boolean {
-    const { bytes, size } = this;
-    for (let i = 0; i < text.length; i++) {
-      const unit = text.charCodeAt(i);
-      if (unit >= 0x80) return false;
-      bytes[size + i] = unit;
-    }
-    this.size += text.length;
-    return true;
   }
 
   #resize(length: number): void {
