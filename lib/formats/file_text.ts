@@ -146,6 +146,7 @@ export class FileText {
   /** `bytes` for the scanner of JSON. Only ranges that `isUtf8` accepts may be decoded. */
   readonly scanned: Utf8Text;
   #chars: string | undefined;
+  #lastLineStart: number | undefined;
   /** The first CR from `#returnFrom` on, and the first LF from `#newlineFrom` on. */
   #return = -1;
   #returnFrom = 0;
@@ -166,6 +167,11 @@ export class FileText {
   /** One character per byte, for searching. */
   get chars(): string {
     return this.#chars ??= this.bytes.toString("latin1");
+  }
+
+  /** Behind the last LF. */
+  get lastLineStart(): number {
+    return this.#lastLineStart ??= this.scanned.bytes.lastIndexOf(NEWLINE) + 1;
   }
 
   view(start: number, end: number): Uint8Array {
@@ -226,7 +232,7 @@ export class FileText {
     if (this.isAscii || this.decoder) return this.isAscii;
     // One call for all complete lines costs less than one for each.
     if (this.#utf8End === undefined) {
-      const last = this.scanned.bytes.lastIndexOf(NEWLINE) + 1;
+      const last = this.lastLineStart;
       this.#utf8End = isUtf8(this.view(0, last)) ? last : -1;
     }
     const isWhole = !isContinuation(this.bytes[start]) && !isContinuation(this.bytes[end]);

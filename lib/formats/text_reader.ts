@@ -309,6 +309,8 @@ export class TextReader implements RecordReader {
         at = end;
         continue;
       }
+      // The last line of a part is usually incomplete. To find that out, `cut` would decode all of the part.
+      if (pattern === "json" && ending === "more" && at > 0 && at === text.lastLineStart) break;
       const start = text.skipEmptyLines(at);
       if (start > at) lineBreaks += text.countLineBreaks(at, start);
       at = start;

@@ -1,6 +1,6 @@
 /** Finds a path that must be hidden in records that spell it differently, and refuses those that leave a doubt. */
 import { BoundedMap, tryParseJson } from "../base/mod.ts";
-import { findRest, type Layout, type Name, RecordError, type Row } from "../model/record/mod.ts";
+import { type Layout, RecordError, type Row, type Speller } from "../model/record/mod.ts";
 import { findStarts } from "../steps/column_entries.ts";
 import { isGenericName, isSimilarName } from "../steps/similar_names.ts";
 
@@ -22,12 +22,10 @@ type Substitutes = {
   readonly similar: readonly { readonly index: number; readonly isParent: boolean }[];
 };
 
-const OPEN_BRACKET = 0x5b;
-const OPEN_BRACE = 0x7b;
 const CACHED_NAMES = 2_000;
 const EMPTY_VALUE = /^(null|true|false|""|\{\s*\}|\[\s*\])$/;
 
-export class HiddenPath {
+export class HiddenPath implements Speller {
   /** Finds the last name of the path as that of a field, also within a string of JSON. */
   readonly #lastName: RegExp;
   readonly #listed: readonly string[];
@@ -42,17 +40,8 @@ export class HiddenPath {
     this.#isGeneric = isGenericName(path);
   }
 
-  /** See `Spell`. `path` is the part below this object. Throws RecordError. */
-  readonly spell = (row: Row, path: Name): readonly string[] | undefined => {
-    if (row.indexOf(path) >= 0) return undefined;
-    const rest = path.text;
-    let hasParent = false;
-    for (let i = 0; i < row.keys.length && path.splits.length > 0; i++) {
-      if (findRest(row, i, path) === undefined) continue;
-      this.#checkParent(row, i, rest);
-      hasParent = true;
-    }
-    if (hasParent) return undefined;
+  /** `rest` is the part of the path below this object. Throws RecordError. */
+  spell(row: Row, rest: string): readonly string[] {
     const { layout } = row;
     const { spellings, similar } = this.#substitutesIn(layout, rest);
     for (const { index, isParent } of similar) {
@@ -61,7 +50,7 @@ export class HiddenPath {
       throw this.#refuse(this.#above(rest) + layout.names[index]);
     }
     return spellings;
-  };
+  }
 
   /** For a payload that lacks the path. Throws RecordError if it has the path further down. */
   checkDeeper(text: string): void {
@@ -80,9 +69,7 @@ export class HiddenPath {
   }
 
   /** A path does not lead into a string, such as a JSON column of SQLite. */
-  #checkParent(row: Row, index: number, rest: string): void {
-    const opener = row.openerAt(index);
-    if (opener === OPEN_BRACE || opener === OPEN_BRACKET) return;
+  checkParent(row: Row, index: number, rest: string): void {
     const value = row.textAt(index);
     if (EMPTY_VALUE.test(value)) return;
     const hasJson = this.#lastName.test(value);

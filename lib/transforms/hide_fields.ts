@@ -63,7 +63,7 @@ class Hider {
     if (table.hasRules && !table.check(record, object.names)) return [];
     if (record.isLarge) return this.#hideLarge(record, object, table, missing);
     for (const it of table.paths) {
-      this.#onEdited(it, object.edit(it.path, this.options.edit, it.spell), record, missing);
+      this.#onEdited(it, object.edit(it.path, this.options.edit, it), record, missing);
     }
     return [this.#toOutput(record, object, table)];
   }
@@ -75,7 +75,7 @@ class Hider {
     missing: MissingFields,
   ): OutputStream {
     for (const it of table.paths) {
-      const isFound = yield* object.editYielding(it.path, this.options.edit, it.spell);
+      const isFound = yield* object.editYielding(it.path, this.options.edit, it);
       this.#onEdited(it, isFound, record, missing);
       yield;
     }
@@ -122,7 +122,7 @@ class Hider {
   /** Returns undefined if the text has nothing to hide. */
   #hideIn(text: string, { paths }: HiddenTable): string | undefined {
     const object = text.startsWith("{") ? JsonObject.parse(text) : undefined;
-    const found = paths.filter(({ path, spell }) => object?.edit(path, this.options.edit, spell));
+    const found = paths.filter((it) => object?.edit(it.path, this.options.edit, it));
     return found.length > 0 ? object?.toString() : undefined;
   }
 

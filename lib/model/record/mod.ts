@@ -22,10 +22,10 @@ export { FaultSearch } from "./fault_search.ts";
 export { hasFloatsAt } from "./float_fields.ts";
 export {
   type Edit,
-  findRest,
   REMOVE_VALUE,
   type RenameOutcome,
   rewriteItems,
+  type Speller,
 } from "./json/changes.ts";
 export { type Entry, itemsOf, itemsYielding, membersOf, scanEntries } from "./json/entries.ts";
 export { JsonObject } from "./json/json_object.ts";

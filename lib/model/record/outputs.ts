@@ -117,8 +117,8 @@ export class Outputs implements RecordOrigin<StepRecord> {
     pageOwner = undefined;
     const first = this.#firstOpen;
     const bytes = NEXT_PAGE.bytes.slice(0, NEXT_PAGE.size);
-    // The ends get their line breaks after the search for those within payloads.
-    const isLines = !Buffer.from(bytes.buffer).includes(NEWLINE);
+    // The ends get their line breaks after the search for those within payloads, which is fastest in a string.
+    const isLines = !Buffer.from(bytes.buffer).toString("latin1").includes("\n");
     for (let at = first; at < this.#ends.length; at++) bytes[this.#ends[at]! - 1] = NEWLINE;
     this.#pages.push({ text: Utf8Text.ofBytes(bytes), first, isLines });
   }

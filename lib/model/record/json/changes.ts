@@ -10,20 +10,31 @@ import { type FieldKey, type FieldValue, Row } from "./row.ts";
 export type Edit = (value: string) => string | undefined;
 
 /** Removes a value without decoding it. */
-export const REMOVE_VALUE: Edit = () => undefined;
+export const REMOVE_VALUE: Edit = (): undefined => undefined;
 
-/** Returns the paths that stand for `path` in an object; undefined if that is `path` itself. */
-export type Spell = (row: Row, path: Name) => readonly string[] | undefined;
+/** Decides on an object that lacks the field `path`. Both methods throw to refuse the record. */
+export interface Speller {
+  /** For an object that `path` does not lead through either. Returns the paths that stand for it. */
+  spell(row: Row, path: string): readonly string[];
+  /** For a value that `path` leads into, but that is neither an object nor a list. */
+  checkParent(row: Row, index: number, path: string): void;
+}
 
 export type RenameOutcome = "renamed" | "missing" | "taken";
 
+/** The path `rest` continues in the value at `index`. */
+type Branch = { readonly index: number; readonly rest: Name };
+
+type Replacement = { readonly index: number; readonly value: FieldValue };
+
 export interface Change {
-  readonly spell?: Spell | undefined;
-  /** Changes all fields with this name. There is at least one. */
-  apply(row: Row, name: Name): Row;
+  readonly speller?: Speller | undefined;
+  /** Changes the fields at these places, which have one name. There is at least one. */
+  apply(row: Row, places: readonly number[]): Row;
 }
 
 const OPEN_BRACKET = 0x5b;
+const NO_BRANCHES: readonly Branch[] = [];
 const NO_FIELDS = Row.ofNames([], []);
 /** Bytes of items between two yields. */
 const YIELD_BYTES = 4_096;
@@ -32,37 +43,49 @@ const JOINED_ITEMS = 1_024;
 export class Editing implements Change {
   isFound = false;
 
-  constructor(private readonly edit: Edit, readonly spell?: Spell) {}
+  constructor(private readonly edit: Edit, readonly speller?: Speller) {}
 
-  apply(row: Row, name: Name): Row {
+  apply(row: Row, places: readonly number[]): Row {
     this.isFound = true;
-    const fields: (FieldValue | undefined)[] = row.fields.slice();
-    let isChanged = false;
-    let keptCount = fields.length;
-    for (let i = 0; i < fields.length; i++) {
-      if (!row.hasName(i, name)) continue;
-      const old = this.edit === REMOVE_VALUE ? "" : row.textAt(i);
+    if (this.edit === REMOVE_VALUE) return withoutFields(row, places);
+    let values: Replacement[] | undefined;
+    let removed: number[] | undefined;
+    for (const index of places) {
+      const old = row.textAt(index);
       const value = this.edit(old);
-      if (value === old) continue;
-      isChanged = true;
-      if (value === undefined) keptCount--;
-      fields[i] = value && trim(value);
+      if (value === undefined) (removed ??= []).push(index);
+      else if (value !== old) (values ??= []).push({ index, value: trim(value) });
     }
-    if (keptCount < fields.length) return withoutRemoved(row, fields, keptCount);
-    return isChanged ? row.with(row.keys, fields as FieldValue[]) : row;
+    const edited = values === undefined ? row : withValues(row, values);
+    return removed === undefined ? edited : withoutFields(edited, removed);
   }
 }
 
-function withoutRemoved(row: Row, edited: readonly (FieldValue | undefined)[], count: number): Row {
-  const keys = new Array<FieldKey>(count);
-  const fields = new Array<FieldValue>(count);
-  for (let i = 0, kept = 0; kept < count; i++) {
-    const field = edited[i];
-    if (field === undefined) continue;
-    keys[kept] = row.keys[i] as FieldKey;
-    fields[kept++] = field;
+function withValues(row: Row, values: readonly Replacement[]): Row {
+  const fields = row.fields.slice();
+  let addedBytes = 0;
+  for (const { index, value } of values) {
+    addedBytes += row.sizeOf(value) - row.sizeOf(fields[index] as FieldValue);
+    fields[index] = value;
   }
-  return row.with(keys, fields);
+  return row.with(row.keys, fields, addedBytes);
+}
+
+function withoutFields(row: Row, places: readonly number[]): Row {
+  const keys = new Array<FieldKey>(row.keys.length - places.length);
+  const fields = new Array<FieldValue>(keys.length);
+  let skipped = 0;
+  let addedBytes = keys.length === 0 ? 1 : 0;
+  for (let i = 0; i < row.keys.length; i++) {
+    if (skipped < places.length && places[skipped] === i) {
+      skipped++;
+      addedBytes -= row.sizeAt(i);
+    } else {
+      keys[i - skipped] = row.keys[i] as FieldKey;
+      fields[i - skipped] = row.fields[i] as FieldValue;
+    }
+  }
+  return row.with(keys, fields, addedBytes);
 }
 
 export class Renaming implements Change {
@@ -70,51 +93,55 @@ export class Renaming implements Change {
 
   constructor(private readonly newName: Name) {}
 
-  apply(row: Row, name: Name): Row {
+  apply(row: Row, places: readonly number[]): Row {
     if (row.indexOf(this.newName) >= 0) {
       this.outcome = "taken";
       return row;
     }
     if (this.outcome === "missing") this.outcome = "renamed";
-    return row.with(
-      row.keys.map((key, i) => row.hasName(i, name) ? this.newName : key),
-      row.fields,
-    );
+    const keys = row.keys.slice();
+    let addedBytes = 0;
+    for (const i of places) {
+      keys[i] = this.newName;
+      addedBytes += this.newName.prefix.length + row.sizeOf(row.fields[i]!) + 1 - row.sizeAt(i);
+    }
+    return row.with(keys, row.fields, addedBytes);
   }
 }
 
 /** Applies `change` to every object that has the last field of `path`. It yields within long lists. */
 export function* changeRow(given: Row, path: Name, change: Change): Work<Row> {
-  let row = given;
-  const spellings = change.spell?.(row, path);
-  if (spellings !== undefined) {
-    for (const spelling of spellings) row = yield* changeRow(row, Name.of(spelling), change);
-    return row;
-  }
-  if (row.indexOf(path) >= 0) row = change.apply(row, path);
-  const { splits } = path;
-  let fields: FieldValue[] | undefined;
-  for (let i = 0; i < row.keys.length && splits.length > 0; i++) {
-    const rest = findRest(row, i, path);
-    if (rest === undefined) continue;
-    const inner = row.rowAt(i);
-    let changed: Row | string | undefined;
-    if (inner !== undefined) changed = yield* changeRow(inner, rest, change);
-    else if (row.openerAt(i) === OPEN_BRACKET) {
-      changed = yield* changeItems(row.bytesAt(i), rest, change);
+  const places = given.findAll(path);
+  let row = places.length === 0 ? given : change.apply(given, places);
+  const branches = path.splits.length === 0 ? NO_BRANCHES : findBranches(row, path);
+  const speller = places.length === 0 ? change.speller : undefined;
+  if (speller !== undefined && branches.length === 0) {
+    for (const other of speller.spell(row, path.text)) {
+      row = yield* changeRow(row, Name.of(other), change);
     }
-    if (changed !== undefined && changed !== inner) (fields ??= row.fields.slice())[i] = changed;
   }
-  return fields === undefined ? row : row.with(row.keys, fields);
+  let values: Replacement[] | undefined;
+  for (let i = 0; i < branches.length; i++) {
+    const { index, rest } = branches[i] as Branch;
+    const inner = row.rowAt(index);
+    let value: Row | string | undefined;
+    if (inner !== undefined) value = yield* changeRow(inner, rest, change);
+    else if (row.openerAt(index) !== OPEN_BRACKET) speller?.checkParent(row, index, path.text);
+    else value = yield* changeItems(row.bytesAt(index), rest, change);
+    if (value !== undefined && value !== inner) (values ??= []).push({ index, value });
+  }
+  return values === undefined ? row : withValues(row, values);
 }
 
-/** Returns the part of `path` that continues in a field; undefined if it does not lead there. */
-export function findRest(row: Row, i: number, { splits }: Name): Name | undefined {
-  for (let k = 0; k < splits.length; k++) {
-    const { head, rest } = splits[k]!;
-    if (row.hasName(i, head)) return rest;
+/** Returns the fields that `path` leads into, in their order. A name can contain dots, so there can be several. */
+function findBranches(row: Row, { splits }: Name): readonly Branch[] {
+  const branches: Branch[] = [];
+  for (const { head, rest } of splits) {
+    for (let index = row.keys.length; (index = row.findBefore(index, head)) >= 0;) {
+      branches.push({ index, rest });
+    }
   }
-  return undefined;
+  return branches.length > 1 ? branches.sort((a, b) => a.index - b.index) : branches;
 }
 
 function changeItems(list: Utf8Text, path: Name, change: Change): Work<string | undefined> {
@@ -176,10 +203,9 @@ export function setInRow(row: Row, path: Name, value: string): Row | undefined {
 
 /** Replaces the value at `index`, or for -1 adds a last field. */
 function withField(row: Row, index: number, name: Name, value: FieldValue): Row {
-  if (index < 0) return row.with(append(row.keys, name), append(row.fields, value));
-  const fields = row.fields.slice();
-  fields[index] = value;
-  return row.with(row.keys, fields);
+  if (index >= 0) return withValues(row, [{ index, value }]);
+  const addedBytes = name.prefix.length + row.sizeOf(value) + Math.min(1, row.keys.length);
+  return row.with(append(row.keys, name), append(row.fields, value), addedBytes);
 }
 
 /** `concat` and the spread take several times as long for a short list. */

@@ -8,7 +8,7 @@ import {
   type RenameOutcome,
   Renaming,
   setInRow,
-  type Spell,
+  type Speller,
 } from "./changes.ts";
 import { InvalidJsonError } from "./json_text.ts";
 import type { Layout } from "./layout.ts";
@@ -89,15 +89,15 @@ export class JsonObject {
   }
 
   /** Edits every value at `path`, and returns whether there is any. */
-  edit(path: string, edit: Edit, spell?: Spell): boolean {
-    const editing = new Editing(edit, spell);
+  edit(path: string, edit: Edit, speller?: Speller): boolean {
+    const editing = new Editing(edit, speller);
     this.#replace(finish(changeRow(this.#row, Name.of(path), editing)));
     return editing.isFound;
   }
 
   /** Edits a large object, and yields in between. */
-  *editYielding(path: string, edit: Edit, spell?: Spell): Work<boolean> {
-    const editing = new Editing(edit, spell);
+  *editYielding(path: string, edit: Edit, speller?: Speller): Work<boolean> {
+    const editing = new Editing(edit, speller);
     this.#replace(yield* changeRow(this.#row, Name.of(path), editing));
     return editing.isFound;
   }

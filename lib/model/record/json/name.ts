@@ -1,9 +1,12 @@
 /** The names of fields, in the forms in which they are compared with bytes. */
 import { quoteString, stringOf } from "./json_text.ts";
+import { tagOf } from "./scan.ts";
 
 const ENCODER = new TextEncoder();
 const MAX_CACHED_NAMES = 4_096;
 const MAX_CACHED_CHARS = 256;
+/** A prime, so that each part of a tag counts. */
+const SLOTS = 251;
 const CACHE = new Map<string, Name>();
 
 /** A path with dots leads into the field `head`, and continues there with `rest`. */
@@ -12,6 +15,7 @@ export type Split = { readonly head: Name; readonly rest: Name };
 /** The name of a field, or a path. */
 export class Name {
   #bytes: Uint8Array | undefined;
+  #tag = -1;
   #splits: readonly Split[] | undefined;
 
   /** `prefix`: the name as it is written, up to its value. */
@@ -39,6 +43,11 @@ export class Name {
     return this.#bytes ??= ENCODER.encode(this.prefix);
   }
 
+  /** That of an index for this name, if `prefix` has no space. */
+  get tag(): number {
+    return this.#tag >= 0 ? this.#tag : this.#tag = tagOf(this.bytes, 0, this.bytes.length - 1);
+  }
+
   /** One for each dot, since a name can contain dots too. */
   get splits(): readonly Split[] {
     return this.#splits ??= Array.from(this.text.matchAll(/\./g), ({ index }) => ({
@@ -50,34 +59,23 @@ export class Name {
 
 /** Values by name, for a row that looks up each of its fields. */
 export class NameMap<T> {
-  readonly #slots: { readonly name: Name; readonly value: T }[][] = [];
+  readonly #slots: (readonly (readonly [Name, T])[])[];
 
   constructor(readonly byText: ReadonlyMap<string, T>) {
-    for (let slot = 0; slot <= 0xff; slot++) this.#slots.push([]);
-    for (const [text, value] of byText) {
-      const name = new Name(text);
-      this.#slots[slotOf(name.bytes, 0, name.bytes.length - 1)]?.push({ name, value });
-    }
+    const entries = Array.from(byText, ([text, value]) => [new Name(text), value] as const);
+    const bySlot = Map.groupBy(entries, ([{ tag }]) => tag % SLOTS);
+    this.#slots = Array.from({ length: SLOTS }, (_, slot) => bySlot.get(slot) ?? []);
   }
 
-  /** The range has a name in quotes, without escapes. */
-  find(bytes: Uint8Array, start: number, end: number): T | undefined {
-    for (const { name, value } of this.#slots[slotOf(bytes, start, end)] ?? []) {
-      if (name.bytes.length - 1 === end - start && hasBytes(bytes, start, name, end - start)) {
-        return value;
-      }
-    }
-    return undefined;
+  /** The names that can have this tag, with their values. */
+  candidatesFor(tag: number): readonly (readonly [Name, T])[] {
+    return this.#slots[tag % SLOTS] as readonly (readonly [Name, T])[];
   }
 }
 
-/** Whether the first `count` bytes of the prefix of `name` stand at `start`. Names differ most at their end. */
+/** Whether `count` bytes of the prefix of `name` stand at `start`, where a quote is. */
 export function hasBytes(bytes: Uint8Array, start: number, name: Name, count: number): boolean {
   const wanted = name.bytes;
-  for (let i = count - 1; i > 0; i--) if (bytes[start + i] !== wanted[i]) return false;
+  for (let i = 1; i < count; i++) if (bytes[start + i] !== wanted[i]) return false;
   return true;
-}
-
-function slotOf(bytes: Uint8Array, start: number, end: number): number {
-  return 31 * (end - start) + 7 * (bytes[start + 1] as number) + (bytes[end - 2] as number) & 0xff;
 }

@@ -52,10 +52,11 @@ function indexUnchecked(text: Utf8Text, open: number): JsonIndex {
     if (name.includes("\\")) stringOf(name);
     const valueAt = skipSpace(text, skipByte(text, skipSpace(text, nameEnd), COLON));
     const valueEnd = skipAnyValue(text, valueAt);
-    fields.push(nameAt, valueAt, valueEnd, ENTRY_INTS);
+    fields.push(nameAt, valueAt, valueEnd, ENTRY_INTS, 0);
     at = skipSpace(text, valueEnd);
   } while (hasByte(text, at, COMMA));
-  const root = [open, open, skipByte(text, at, CLOSE_BRACE), ENTRY_INTS + fields.length];
+  const root = [open, open, skipByte(text, at, CLOSE_BRACE), ENTRY_INTS + fields.length, 0];
+  // Its names have no tags, so they are compared as those with escapes are.
   return new JsonIndex(text, new Int32Array(root.concat(fields)), 0, true, false);
 }
 

@@ -6,7 +6,9 @@ import type { Row } from "./row.ts";
 const QUOTE = 0x22;
 const MINUS = 0x2d;
 const NINE = 0x39;
-const WORDS: Readonly<Record<number, unknown>> = { 0x66: false, 0x6e: null, 0x74: true };
+const SMALL_F = 0x66;
+const SMALL_N = 0x6e;
+const SMALL_T = 0x74;
 /** A longer number or string is parsed only once. */
 const MAX_SHORT_CHARS = 20;
 const MAX_DECODED_CHARS = 256;
@@ -34,7 +36,9 @@ export function withoutSpace(json: string): string {
 /** A loop can read a large value many times, and is charged only once for that. */
 export function parseValue(row: Row, index: number): unknown {
   const first = row.openerAt(index);
-  const known = first in WORDS ? WORDS[first] : row.parsed?.get(index);
+  if (first === SMALL_N) return null;
+  if (first === SMALL_T || first === SMALL_F) return first === SMALL_T;
+  const known = row.parsed?.get(index);
   if (known !== undefined) return known;
   const text = row.textAt(index, first === QUOTE ? 1 : 0);
   const isPlain = first === QUOTE && !text.includes("\\");

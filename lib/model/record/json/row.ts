@@ -3,7 +3,7 @@ import { decodeRange, unitAt, Utf8Text } from "../bytes/utf8_text.ts";
 import { findLayout, type Layout, MAX_SEARCHES, type WrittenNames } from "./layout.ts";
 import { hasBytes, Name, type NameMap } from "./name.ts";
 import { indexObject } from "./parts.ts";
-import { ENTRY_INTS, JsonIndex, NAME_AT, TO_NEXT, VALUE_AT, VALUE_END } from "./scan.ts";
+import { ENTRY_INTS, JsonIndex, NAME_AT, NAME_TAG, TO_NEXT, VALUE_AT, VALUE_END } from "./scan.ts";
 
 /** An object as the JSON texts of its values. They are valid, and have no space around them. */
 export type TextRow = { readonly layout: Layout; readonly values: readonly string[] };
@@ -12,7 +12,6 @@ export type TextRow = { readonly layout: Layout; readonly values: readonly strin
 export type FieldKey = number | Name;
 export type FieldValue = number | string | Row;
 
-const QUOTE = 0x22;
 const COMMA = 0x2c;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
@@ -27,18 +26,21 @@ export class Row implements TextRow, WrittenNames {
   /** An object becomes a row here when it is first entered. */
   #fields: readonly FieldValue[];
   #ownsFields = false;
+  #size: number;
   #layout: Layout | undefined;
   #texts: readonly string[] | undefined;
   #searchCount = 0;
 
-  /** `entry`: that of the object in `index`, unless it is edited. */
+  /** `entry`: that of the object in `index`, unless it is edited. `size` is -1 until it is needed. */
   private constructor(
     readonly index: JsonIndex,
     private readonly entry: number,
     readonly keys: readonly FieldKey[],
     fields: readonly FieldValue[],
+    size: number,
   ) {
     this.#fields = fields;
+    this.#size = size;
   }
 
   static of({ layout, values }: TextRow): Row {
@@ -48,7 +50,7 @@ export class Row implements TextRow, WrittenNames {
   }
 
   static ofNames(names: readonly Name[], values: readonly string[]): Row {
-    const row = new Row(NO_INDEX, EDITED, names, values);
+    const row = new Row(NO_INDEX, EDITED, names, values, -1);
     row.#texts = values;
     return row;
   }
@@ -63,17 +65,24 @@ export class Row implements TextRow, WrittenNames {
     const { entries } = index;
     const end = entry + (entries[entry + TO_NEXT] as number);
     let count = 0;
-    for (let at = entry + ENTRY_INTS; at < end; at += entries[at + TO_NEXT] as number) count++;
+    let at = entry + ENTRY_INTS;
+    for (; at < end; at += entries[at + TO_NEXT] as number) count++;
     const keys = new Array<number>(count);
-    for (let i = 0, at = entry + ENTRY_INTS; i < count; at += entries[at + TO_NEXT] as number) {
-      keys[i++] = at;
-    }
-    return new Row(index, entry, keys, keys);
+    at = entry + ENTRY_INTS;
+    for (let i = 0; i < count; at += entries[at + TO_NEXT] as number) keys[i++] = at;
+    return new Row(
+      index,
+      entry,
+      keys,
+      keys,
+      entries[entry + VALUE_END]! - entries[entry + VALUE_AT]!,
+    );
   }
 
-  /** Returns a row with other fields. Their numbers refer to the index of this row. */
-  with(keys: readonly FieldKey[], fields: readonly FieldValue[]): Row {
-    const row = new Row(this.index, EDITED, keys, fields);
+  /** Returns a row with other fields. Their numbers refer to the index of this row. `addedBytes` saves a count. */
+  with(keys: readonly FieldKey[], fields: readonly FieldValue[], addedBytes?: number): Row {
+    const size = addedBytes === undefined ? -1 : this.size + addedBytes;
+    const row = new Row(this.index, EDITED, keys, fields, size);
     if (keys === this.keys) row.#layout = this.#layout;
     return row;
   }
@@ -95,52 +104,72 @@ export class Row implements TextRow, WrittenNames {
     return this.#texts = texts;
   }
 
-  /** The bytes of its text. A character of a new name or value counts as one byte. */
+  /** About the bytes of its text. A character of a new name or value counts as one, and removed space can count too. */
   get size(): number {
-    if (this.entry !== EDITED) return this.#sizeOf(this.entry);
-    const { keys, index: { entries } } = this;
-    let size = Math.max(2, keys.length + 1);
-    for (let i = 0; i < keys.length; i++) {
-      const key = keys[i] as FieldKey;
-      const field = this.#fields[i] as FieldValue;
-      if (typeof key !== "number") size += key.prefix.length;
-      else size += (entries[key + VALUE_AT] as number) - (entries[key + NAME_AT] as number);
-      if (typeof field === "number") size += this.#sizeOf(field);
-      else size += typeof field === "string" ? field.length : field.size;
-    }
-    return size;
+    if (this.#size >= 0) return this.#size;
+    let size = 1;
+    for (let i = 0; i < this.keys.length; i++) size += this.sizeAt(i);
+    return this.#size = Math.max(2, size);
+  }
+
+  /** The size of a field with its name and a comma. */
+  sizeAt(i: number): number {
+    const key = this.keys[i] as FieldKey;
+    const { entries } = this.index;
+    const nameSize = typeof key === "number"
+      ? entries[key + VALUE_AT]! - entries[key + NAME_AT]!
+      : key.prefix.length;
+    return nameSize + this.sizeOf(this.#fields[i] as FieldValue) + 1;
+  }
+
+  sizeOf(value: FieldValue): number {
+    if (typeof value !== "number") return typeof value === "string" ? value.length : value.size;
+    const { entries } = this.index;
+    return entries[value + VALUE_END]! - entries[value + VALUE_AT]!;
   }
 
   /** Returns the last field with this name, or -1. */
   indexOf(name: Name): number {
     const hasLayout = this.#layout !== undefined || ++this.#searchCount > MAX_SEARCHES;
     if (hasLayout) return this.layout.indexOf(name.text) ?? -1;
-    let i = this.keys.length - 1;
-    while (i >= 0 && !this.hasName(i, name)) i--;
-    return i;
+    return this.findBefore(this.keys.length, name);
   }
 
-  /** `name` must have its usual prefix. */
-  hasName(i: number, name: Name): boolean {
-    const key = this.keys[i] as FieldKey;
-    if (typeof key !== "number") return key.text === name.text;
-    const { entries, text, hasEscapedNames } = this.index;
-    if (hasEscapedNames) return this.layout.names[i] === name.text;
-    const start = entries[key + NAME_AT] as number;
-    const count = name.bytes.length - 1;
-    const fits = start + count < (entries[key + VALUE_AT] as number);
-    return fits && hasBytes(text.bytes, start, name, count);
+  /** Returns the last field before `end` with this name, or -1. `name` must have its usual prefix. */
+  findBefore(end: number, name: Name): number {
+    const { keys, index: { entries, hasEscapedNames } } = this;
+    const { tag, text } = name;
+    for (let i = end - 1; i >= 0; i--) {
+      const key = keys[i] as FieldKey;
+      const isFound = typeof key !== "number"
+        ? key.text === text
+        : hasEscapedNames
+        ? this.layout.names[i] === text
+        : entries[key + NAME_TAG] === tag && this.#isNamed(key, name);
+      if (isFound) return i;
+    }
+    return -1;
+  }
+
+  /** Returns all fields with this name, in their order. */
+  findAll(name: Name): number[] {
+    const found: number[] = [];
+    for (let i = this.keys.length; (i = this.findBefore(i, name)) >= 0;) found.push(i);
+    return found.length > 1 ? found.reverse() : found;
   }
 
   /** Returns the value of `map` for the name of a field. */
   lookUp<T>(i: number, map: NameMap<T>): T | undefined {
     const key = this.keys[i] as FieldKey;
     if (typeof key !== "number") return map.byText.get(key.text);
-    const { entries, text: { bytes }, hasEscapedNames } = this.index;
-    if (hasEscapedNames) return map.byText.get(this.layout.names[i] as string);
-    let end = (entries[key + VALUE_AT] as number) - 1;
-    while (bytes[end - 1] !== QUOTE) end--;
-    return map.find(bytes, entries[key + NAME_AT] as number, end);
+    if (this.index.hasEscapedNames) return map.byText.get(this.layout.names[i] as string);
+    const tag = this.index.entries[key + NAME_TAG] as number;
+    const candidates = map.candidatesFor(tag);
+    for (let k = 0; k < candidates.length; k++) {
+      const candidate = candidates[k] as readonly [Name, T];
+      if (candidate[0].tag === tag && this.#isNamed(key, candidate[0])) return candidate[1];
+    }
+    return undefined;
   }
 
   nameAt(i: number): Name {
@@ -251,9 +280,9 @@ export class Row implements TextRow, WrittenNames {
     return this.keys.map((_, i) => this.nameAt(i));
   }
 
-  #sizeOf(entry: number): number {
-    const { entries } = this.index;
-    return (entries[entry + VALUE_END] as number) - (entries[entry + VALUE_AT] as number);
+  #isNamed(entry: number, name: Name): boolean {
+    const { entries, text } = this.index;
+    return hasBytes(text.bytes, entries[entry + NAME_AT] as number, name, name.bytes.length - 1);
   }
 
   #isAsScanned(i: number): boolean {

@@ -29,12 +29,13 @@ const FALS_WORD = 0x736c6166;
 const IS_ESCAPE = toByteSet('"\\/bfnrt');
 const IS_HEX = toByteSet("0123456789abcdefABCDEF");
 
-/** An entry of an index has the start of its name, the range of its value, and the distance to the next field. */
+/** An entry of an index has the start of its name, the range of its value, the distance to the next field, and a tag. */
 export const NAME_AT = 0;
 export const VALUE_AT = 1;
 export const VALUE_END = 2;
 export const TO_NEXT = 3;
-export const ENTRY_INTS = 4;
+export const NAME_TAG = 4;
+export const ENTRY_INTS = 5;
 
 /** Indexes share a table, which the garbage collector frees after the last of them. So an index never expires. */
 const TABLE_INTS = 8_192;
@@ -49,7 +50,7 @@ const KEPT_DEPTH = 65_536;
 
 /**
  * The places of a value and of its fields, in the order of the text. Lists are not entered, which limits an index to
- * 16 bytes per field, and so to about three times the text.
+ * 20 bytes per field, and so to four times the text.
  */
 export class JsonIndex {
   /** An index that is not checked has only the fields of the value itself, and these can be invalid within. */
@@ -106,10 +107,10 @@ function scan(text: Utf8Text, start: number, isIndexed: boolean, isLine: boolean
   for (let at = start;;) {
     if (byteAt(bytes, at, end) <= SPACE) at = skipSpace(text, at, isLine);
     const nameAt = at;
+    let nameEnd = at;
     if (isInObject) {
       if (byteAt(bytes, at, end) !== QUOTE) return ~at;
-      if ((at = skipString(bytes, view, at, end)) < 0) return at;
-      if (escapeAt > nameAt && depth < hiddenDepth) escapedNameAt = nameAt;
+      if ((nameEnd = at = skipString(bytes, view, at, end)) < 0) return at;
       if (byteAt(bytes, at, end) !== COLON) {
         if (byteAt(bytes, at = skipSpace(text, at, isLine), end) !== COLON) return ~at;
       }
@@ -123,6 +124,8 @@ function scan(text: Utf8Text, start: number, isIndexed: boolean, isLine: boolean
       }
       entries[root + entry + NAME_AT] = nameAt;
       entries[root + entry + VALUE_AT] = at;
+      if (isInObject) entries[root + entry + NAME_TAG] = tagOf(bytes, nameAt, nameEnd);
+      if (escapeAt > nameAt) escapedNameAt = nameAt;
     }
     const first = byteAt(bytes, at, end);
     if (first === QUOTE) at = skipString(bytes, view, at, end);
@@ -155,6 +158,12 @@ function scan(text: Utf8Text, start: number, isIndexed: boolean, isLine: boolean
       isInObject = depth > 0 && ((stack[depth - 1] as number) & 1) === 0;
     }
   }
+}
+
+/** Tells most names apart without a look at their bytes. The range has a name with its quotes. */
+export function tagOf(bytes: Uint8Array, start: number, end: number): number {
+  return (end - start & 0x3fff) << 16 | (bytes[start + 1] as number) << 8 |
+    bytes[end - 2] as number;
 }
 
 /** Starts a table with the `keptInts` of an unfinished index. */

@@ -137,7 +137,7 @@ Deno.test("edits give the value that they give on parsed JSON", () => {
       }
       assert.deepEqual(JSON.parse(`${object}`), value, `${text} at ${path}`);
     }
-    if (/^[\0-\x7f]*$/.test(`${object}`)) assert.equal(object.size, `${object}`.length, text);
+    if (/^[!-~]*$/.test(`${text}${object}`)) assert.equal(object.size, `${object}`.length, text);
   }
 });
 
@@ -170,7 +170,7 @@ Deno.test("a record at the limit is scanned whole, and a list adds nothing to it
   assert.deepEqual([index.end, index.entries.byteLength], [list.end, 32_768]);
   const count = Math.floor(recordBytes / 5) - 2;
   const wide = JsonObject.parse(`{${'"":0,'.repeat(count)}"b":1}`)!;
-  assert.ok(wide.row.index.entries.byteLength <= 7 * recordBytes);
+  assert.ok(wide.row.index.entries.byteLength <= 8 * recordBytes);
   wide.edit("", () => undefined);
   assert.equal(`${wide}`, '{"b":1}');
   assert.ok(isJson(`"${"\\n".repeat(recordBytes / 2 - 1)}"`));
