@@ -4,6 +4,7 @@ import { DELIVERY_LIMITS, KIB } from "../../base/mod.ts";
 import { ByteOutput } from "./bytes/byte_output.ts";
 import { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
+import { addObjects, type JsonObjects } from "./cells/object_cells.ts";
 import type { StepRecord } from "./record.ts";
 import { type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
 import type { Result, StepResult } from "./result.ts";
@@ -19,7 +20,7 @@ let pageOwner: Outputs | undefined;
 /** Consecutive outputs with a new payload, from `first` on. */
 type Page = { readonly text: Utf8Text; readonly first: number; readonly isLines: boolean };
 
-export class Outputs implements RecordOrigin<StepRecord> {
+export class Outputs implements RecordOrigin<StepRecord>, JsonObjects {
   /** By output: the position of its input, its page or `UNCHANGED`, and its end in that. */
   readonly #positions: number[] = [];
   readonly #pageNumbers: number[] = [];
@@ -71,16 +72,26 @@ export class Outputs implements RecordOrigin<StepRecord> {
 
   recordAt(at: number): StepRecord {
     const input = this.inputs.at(this.#positions[at] as number);
-    const page = this.#pages[this.#pageNumbers[at] as number];
-    if (page === undefined) return input;
-    const payload = page.text.part(this.#startOf(at, page), (this.#ends[at] as number) - 1);
-    return input.restore(payload, this.#sizes[at] as number, this.#shapes[at]);
+    const payload = this.textAt(at);
+    return payload ? input.restore(payload, this.sizeAt(at), this.shapeAt(at)) : input;
+  }
+
+  /** Undefined if the pass has not changed the record. */
+  textAt(at: number): Utf8Text | undefined {
+    const number = this.#pageNumbers[at] as number;
+    const page = number === UNCHANGED ? undefined : this.#pages[number] as Page;
+    return page?.text.part(this.#startOf(at, page), (this.#ends[at] as number) - 1);
+  }
+
+  shapeAt(at: number): Shape | undefined {
+    return this.#shapes[at];
   }
 
   /** Records that the pass has only filtered keep their cells. */
   addCells(from: number, to: number, rows: CellRows): number {
+    if (this.#pageNumbers[from] !== UNCHANGED) return addObjects(this, from, to, rows);
     let end = from;
-    while (end < to && this.#pages[this.#pageNumbers[end] as number] === undefined) end++;
+    while (end < to && this.#pageNumbers[end] === UNCHANGED) end++;
     return this.inputs.pick(this.#positions.slice(from, end)).readCells(0, end - from, rows);
   }
 
@@ -90,7 +101,7 @@ export class Outputs implements RecordOrigin<StepRecord> {
     for (let at = from; at < to; at = end) {
       const number = this.#pageNumbers[at] as number;
       while (end < to && this.#pageNumbers[end] === number) end++;
-      const page = this.#pages[number];
+      const page = number === UNCHANGED ? undefined : this.#pages[number] as Page;
       const own = page === undefined
         ? this.inputs.pick(this.#positions.slice(at, end)).lines(bulkShape)
         : page.isLines && bulkShape === undefined &&

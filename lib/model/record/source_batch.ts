@@ -6,6 +6,7 @@ import { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
 import { addCells } from "./cells/batch_cells.ts";
 import type { CellReader } from "./cells/cell_reader.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
+import { addObjects } from "./cells/object_cells.ts";
 import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
 import { joinRow, Row, type TextRow } from "./json/row.ts";
@@ -218,7 +219,10 @@ export class SourceBatch implements Iterable<SourceRecord> {
     const { payloads, failed } = this.parts;
     let end = failed.size === 0 ? to : from;
     while (end < to && !failed.has(end)) end++;
-    return addCells(payloads, from, end, rows);
+    const isJson = payloads.cells === undefined && payloads.areLines && payloads.isUtf8;
+    if (!isJson || typeof payloads.content === "string") return addCells(payloads, from, end, rows);
+    const shapeAt = (index: number): Shape | undefined => this.parts.shapeAt?.(index);
+    return addObjects({ textAt: (index) => this.utf8At(index), shapeAt }, from, end, rows);
   }
 
   /** With the error as metadata. */

@@ -15,6 +15,7 @@ import { openPlaces, type Places } from "./places.ts";
 import { countCells, countRecords, disableCells, shrinkBatches } from "./probes.ts";
 import { runCopy } from "./run_copy.ts";
 import { CSV } from "./sources/csv.ts";
+import { jsonLinesSource } from "./sources/json_lines.ts";
 import { MYSQL } from "./sources/mysql.ts";
 import { PARQUET } from "./sources/parquet.ts";
 import { POSTGRES } from "./sources/postgres.ts";
@@ -37,6 +38,8 @@ const SOURCES: Readonly<Record<string, Source>> = {
   sqlite: SQLITE,
   csv: CSV,
   parquet: PARQUET,
+  jsonl: jsonLinesSource(false),
+  masked: jsonLinesSource(true),
 };
 const SINKS: Readonly<Record<string, Sink>> = {
   csv: newCsv,
@@ -89,8 +92,15 @@ export async function testSeededPairs(
         });
         // Parquet is read as JSON lines, which are appended unchanged.
         const needsCells = !(from === "parquet" && to === "jsonl_append");
+        const isJson = from === "jsonl" || from === "masked";
         await t.step(`CELLS=${name}`, async () => {
-          const cellCount = await compare({ table, input, target, places, needsCells });
+          const cellCount = await compare({
+            table,
+            input,
+            target,
+            places,
+            needsCells: needsCells && !(isJson && to === "jsonl_append"),
+          });
           if (table.level === "plain" || cellCount === 0) return;
           withoutAwkwardCells.delete(from);
           withoutAwkwardCells.delete(toSink(to));
@@ -122,7 +132,9 @@ async function compare(testCase: Case): Promise<number> {
     const counts = `of ${length} rows, ${cells.count} were cells and ${records.count} records`;
     assert.equal(without.code, 0, report);
     assert(cells.count >= length * MIN_CELL_SHARE, `${context}\n${counts}`);
-    assert(records.count <= length * (1 - MIN_CELL_SHARE), `${context}\n${counts}`);
+    // A step reads each row as a record.
+    const stepCount = input.flags.includes("--mask") ? length : 0;
+    assert(records.count - stepCount <= length * (1 - MIN_CELL_SHARE), `${context}\n${counts}`);
   }
   return cells.count;
 }

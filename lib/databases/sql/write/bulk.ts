@@ -10,8 +10,12 @@ import type { Column, TableShape } from "../table_shape.ts";
 export class Bulk implements Disposable {
   #cells: CellRows | undefined;
 
-  /** `first`: the row of the first record. Lines and cells of one shape have its table, fields and types. */
-  private constructor(readonly records: RecordList, readonly first: Row) {}
+  /** `first`: the row of the first record. Lines and cells of one shape have its fields and types. */
+  private constructor(
+    readonly records: RecordList,
+    readonly first: Row,
+    private readonly hasFixedTable: boolean,
+  ) {}
 
   /** Undefined if the records can go to several tables, or the first one is no row. */
   static find(
@@ -23,7 +27,8 @@ export class Bulk implements Disposable {
     const { table: template } = options;
     if (records.length === 0 || !template.expressions.every(isPartOfSourceName)) return undefined;
     const [first] = finish(toRows(records.pick([0]), options, rules, context)).rows;
-    return first && !first.shape?.table?.isOutdated ? new Bulk(records, first) : undefined;
+    if (first === undefined || first.shape?.table?.isOutdated) return undefined;
+    return new Bulk(records, first, template.fixed !== undefined);
   }
 
   get count(): number {
@@ -41,7 +46,8 @@ export class Bulk implements Disposable {
     if (this.#cells === undefined) {
       this.records.readCells(0, this.count, this.#cells = CellRows.borrow());
     }
-    return this.#cells.rowCount === this.count ? this.#cells : undefined;
+    const isOneTable = this.hasFixedTable || !this.#cells.form.mixesTables;
+    return isOneTable && this.#cells.rowCount === this.count ? this.#cells : undefined;
   }
 
   [Symbol.dispose](): void {

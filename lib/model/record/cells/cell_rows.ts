@@ -28,7 +28,12 @@ for (const [char, letter] of Object.entries({ "\\": "\\", "\t": "t", "\n": "n", 
 }
 
 /** What rows have in common. `names`: of their cells, distinct and in order. */
-export type RowForm = { readonly names: readonly string[]; readonly shape: Shape | undefined };
+export type RowForm = {
+  readonly names: readonly string[];
+  readonly shape: Shape | undefined;
+  /** The rows can come from several tables of a source. */
+  readonly mixesTables?: true;
+};
 
 const NO_FORM: RowForm = { names: [], shape: undefined };
 const QUOTE = 0x22;
@@ -65,6 +70,7 @@ export class CellRows extends ByteOutput implements Disposable {
   /** Whether rows of this form can be added. Empty rows take any form. */
   admit(form: RowForm): boolean {
     if (this.rowCount === 0) this.form = form;
+    if (this.form.mixesTables !== form.mixesTables) return false;
     const { names, shape } = this.form;
     return this.form === form || (shape === form.shape && names.length === form.names.length &&
       names.every((name, i) => name === form.names[i]));
