@@ -19,6 +19,7 @@ import { verify } from "./bench/mirror_verify.ts";
 import { mysqlMirror } from "./bench/mysql_mirror.ts";
 import { logs } from "./bench/logs.ts";
 import { copy, pipelineJobs, pipelines } from "./bench/pipelines.ts";
+import { publicParts, publicRecords } from "./bench/public.ts";
 import { records } from "./bench/records.ts";
 import { registry } from "./bench/registry.ts";
 import { nightly } from "./bench/nightly.ts";
@@ -58,6 +59,7 @@ const BENCHES: readonly Bench[] = [
   start,
   nightly,
   pipelines,
+  publicRecords,
   logs,
   copy,
   mirror,
@@ -83,7 +85,7 @@ function parseCommandLine(args: readonly string[]): { benches: Bench[]; options:
   const rounds = Number(parsed.rounds ?? 3);
   if (!(rounds >= 1)) throw new UsageError(`--rounds=${parsed.rounds}: must be 1 or more`);
   const names = parsed._.map(String);
-  const named = [...BENCHES, ...singleInputs, ...pipelineJobs, ...scaleParts];
+  const named = [...BENCHES, ...singleInputs, ...pipelineJobs, ...publicParts, ...scaleParts];
   for (const name of names) {
     if (named.some((bench) => bench.name === name)) continue;
     const known = named.map((bench) => `  ${bench.name}: ${bench.title}`).join("\n");

@@ -3,6 +3,7 @@ import { join } from "@std/path";
 import type { Program } from "../program.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { orderOf, STEPS, writeLines } from "./pipelines/job.ts";
+import { writeManifest } from "./support/manifest.ts";
 import { isInstalled } from "./support/tools.ts";
 import { findVersions } from "./support/versions.ts";
 
@@ -33,13 +34,8 @@ export const start: Bench = {
 async function writeJob(dir: string): Promise<void> {
   const input = join(dir, "in.jsonl");
   await writeLines(input, 3, (id) => JSON.stringify(orderOf(id)));
-  const manifest = {
-    apiVersion: "conveyor.etl/v1",
-    kind: "Pipeline",
-    metadata: { name: "job" },
-    spec: { source: { file: input }, steps: STEPS, sink: { file: join(dir, "out.jsonl") } },
-  };
-  await Deno.writeTextFile(join(dir, "job.yaml"), JSON.stringify(manifest));
+  const sink = { file: join(dir, "out.jsonl") };
+  await writeManifest(dir, { source: { file: input }, steps: STEPS, sink });
 }
 
 async function compare(

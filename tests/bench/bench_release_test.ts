@@ -106,8 +106,18 @@ Deno.test("task bench compares a whole job with its peers, and two copies with o
   ];
   const { code, stdout, stderr } = await runDeno(args);
   assert.equal(code, 0, stderr);
-  assert.match(stdout, /^file +conveyor +[1-9]\d* +1\.00 x +\d+\.\d +[1-9]\d* +\d+$/m);
+  assert.match(
+    stdout,
+    /^file +conveyor +[1-9]\d* +1\.00 x +\d+\.\d +1\.00 x +[1-9]\d* +1\.00 x +\d+$/m,
+  );
   assert.match(stdout, /^one copy +[1-9]\d* +\d+\.\d+ x +\d+\.\d+ +[1-9]\d*$/m);
+});
+
+Deno.test("task bench public writes the same records as a plain script", async () => {
+  const args = ["task", "--quiet", "bench", "public", "--scale=0.02", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.equal(stdout.match(/^\w+:(filter|keep|edit) +script +[1-9]/gm)?.length, 15);
 });
 
 Deno.test("task bench runs the jobs on events and logs", async () => {

@@ -78,11 +78,7 @@ export function createFileJob({ lineOf, steps, mapping, floors, ...job }: FileWo
         return run;
       };
       const spec = { source: { file: input }, steps, sink: { file: output } };
-      const bento = {
-        input: readLinesInBento(input),
-        pipeline: { processors: [{ mapping }, { archive: { format: "lines" } }] },
-        output: { file: { path: output, codec: "lines" } },
-      };
+      const bento = bentoFileConfig(input, mapping, output);
       const runs = new Map([
         ...eachVersion((program) => checked("conveyor", () => runNode(dir, spec, count, program))),
         ...ifBento(checked("bento", () => runBento(dir, bento))),
@@ -92,6 +88,15 @@ export function createFileJob({ lineOf, steps, mapping, floors, ...job }: FileWo
       ]);
       return { runs, [Symbol.asyncDispose]: () => Promise.resolve() };
     },
+  };
+}
+
+/** Returns Bento's configuration for a mapping between two files of JSON lines. */
+export function bentoFileConfig(input: string, mapping: string, output: string): object {
+  return {
+    input: readLinesInBento(input),
+    pipeline: { processors: [{ mapping }, { archive: { format: "lines" } }] },
+    output: { file: { path: output, codec: "lines" } },
   };
 }
 

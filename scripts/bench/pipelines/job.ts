@@ -134,16 +134,21 @@ export function readLinesInBento(path: string): object {
   return { broker: { inputs: [lines], batching: { count: 1_000, period: "100ms" } } };
 }
 
+/** Writes Bento's configuration into `dir`, and returns the command that runs it. */
+export async function writeBentoCommand(dir: string, config: object): Promise<string[]> {
+  const path = join(dir, "bento.yaml");
+  const quiet = { http: { enabled: false }, logger: { level: "ERROR" } };
+  await Deno.writeTextFile(path, JSON.stringify({ ...quiet, ...config }));
+  return ["bento", "-c", path];
+}
+
 export async function runBento(
   dir: string,
   config: object,
   isDone?: () => Promise<boolean>,
 ): Promise<Run> {
-  const path = join(dir, "bento.yaml");
-  const quiet = { http: { enabled: false }, logger: { level: "ERROR" } };
-  await Deno.writeTextFile(path, JSON.stringify({ ...quiet, ...config }));
   // Bento retries forever, and logs the cause to standard output.
-  return await runCommand(["bento", "-c", path], isDone, "inherit");
+  return await runCommand(await writeBentoCommand(dir, config), isDone, "inherit");
 }
 
 export function expectCount(program: string, found: number, expected: number): void {

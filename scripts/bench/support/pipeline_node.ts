@@ -1,6 +1,7 @@
 import { join } from "@std/path";
 import { NodeProcess } from "../../node_process.ts";
 import { PROGRAM, type Program } from "../../program.ts";
+import { writeManifest } from "./manifest.ts";
 
 /** Starts a node with the pipeline `job`. Its data, and the files of its steps, are in `dir`. */
 export async function startPipelineNode(
@@ -10,9 +11,8 @@ export async function startPipelineNode(
   env: Readonly<Record<string, string>> = {},
 ): Promise<NodeProcess> {
   const manifests = join(dir, "pipelines");
-  const manifest = { apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "job" } };
   await Deno.mkdir(manifests, { recursive: true });
-  await Deno.writeTextFile(join(manifests, "job.yaml"), JSON.stringify({ ...manifest, spec }));
+  await writeManifest(manifests, spec);
   return NodeProcess.start({
     dataDir: join(dir, "data"),
     flags: ["--pipelines", manifests],

@@ -6,6 +6,7 @@ const PACKAGES = {
   etcd: "etcd-server",
   etcdctl: "etcd-client",
   "nats-server": "nats-server",
+  npm: "npm",
   psql: "postgresql-client",
 } as const;
 
