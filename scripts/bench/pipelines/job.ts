@@ -130,7 +130,7 @@ export function ifBento(run: () => Promise<Run>): [string, () => Promise<Run>][]
 
 /** Returns Bento's input for the lines of a file, in batches. */
 export function readLinesInBento(path: string): object {
-  const lines = { file: { paths: [path], scanner: { lines: {} } } };
+  const lines = { file: { paths: [path], scanner: { lines: { max_buffer_size: 2 ** 20 } } } };
   return { broker: { inputs: [lines], batching: { count: 1_000, period: "100ms" } } };
 }
 
