@@ -39,7 +39,7 @@ export class OffsetCommitter {
   #mayBeBehind = true;
   #isDue = false;
   #hasFailed = false;
-  #isStopped = false;
+  readonly #stopping = new AbortController();
 
   constructor(private readonly options: OffsetCommitterOptions) {
     this.#counts = new ReplicatedCounts(options);
@@ -59,7 +59,7 @@ export class OffsetCommitter {
   /** Counts or tombstones may have changed. */
   schedule(): void {
     this.#isDue = true;
-    if (this.#running !== undefined || this.#isStopped) return;
+    if (this.#running !== undefined || this.#stopping.signal.aborted) return;
     this.#running = this.#run().finally(() => {
       this.#running = undefined;
       // Added after the last look at the set.
@@ -69,7 +69,7 @@ export class OffsetCommitter {
 
   /** Commits all that has finished so far. Does not retry. */
   async stop(): Promise<void> {
-    this.#isStopped = true;
+    this.#stopping.abort();
     await this.#running;
     // Records can have finished during the commit that was under way.
     if (!this.#hasFailed) await this.#run();
@@ -100,8 +100,9 @@ export class OffsetCommitter {
       try {
         await this.#commit(partitions);
         this.#hasFailed = false;
-        if (this.#isStopped) return;
-        await sleep(timers, COMMIT_INTERVAL_MS);
+        if (this.#stopping.signal.aborted) return;
+        // The stop ends this pause, which would delay the end of every job.
+        await sleep(timers, COMMIT_INTERVAL_MS, this.#stopping.signal).catch(() => {});
       } catch (error) {
         // No leader, or the response was lost: repeating a commit is harmless.
         for (const partition of partitions) this.#changed.add(partition);
@@ -109,7 +110,7 @@ export class OffsetCommitter {
         this.#mayBeBehind = true;
         if (!this.#hasFailed) logger.warn("cannot commit offsets; retrying", { error: `${error}` });
         this.#hasFailed = true;
-        if (this.#isStopped) return;
+        if (this.#stopping.signal.aborted) return;
         await sleep(timers, RETRY_INTERVAL_MS);
       }
     }
