@@ -14,7 +14,7 @@ import {
   type Refusal,
   type TakeRequest,
 } from "./core/mod.ts";
-import { type RecordList, StepRecord } from "../../model/record/mod.ts";
+import { type RecordList, StepRecord, type StepResult } from "../../model/record/mod.ts";
 import { type Hold, holdOf } from "../../steps/mod.ts";
 import type { Receipt } from "../buffer/mod.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
@@ -267,11 +267,7 @@ export class PipelineDriver {
     const { spec } = this.#router.routes;
     void started.then((given) => {
       const outcome = concealOutcome(spec, stageId, records, given);
-      let last: Hold | undefined;
-      for (const verdict of outcome.verdicts) {
-        const hold = holdOf(verdict);
-        if (hold === undefined || hold === last) continue;
-        last = hold;
+      for (const hold of findHolds(outcome.verdicts)) {
         for (const id of batches) this.#batches.get(id)?.taken.addHold?.(hold);
       }
       this.send({ type: "call_ended", call, outcome });
@@ -307,4 +303,18 @@ export class PipelineDriver {
     const { clock } = this.options;
     return { monotonic: clock.monotonic(), wall: clock.wall() };
   }
+}
+
+/** A sink returns the same verdict for consecutive records, so most need no look. */
+function findHolds(verdicts: CallOutcome<StepRecord>["verdicts"]): ReadonlySet<Hold> {
+  const holds = new Set<Hold>();
+  let previous: StepResult | undefined;
+  for (let i = 0; i < verdicts.length; i++) {
+    const verdict = verdicts[i];
+    if (verdict === previous || verdict?.kind !== "done") continue;
+    previous = verdict;
+    const hold = holdOf(verdict);
+    if (hold !== undefined) holds.add(hold);
+  }
+  return holds;
 }

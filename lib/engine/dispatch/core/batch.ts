@@ -186,17 +186,20 @@ export class Batch<R extends Item> {
   onDelivered(visit: Visit<R>, results: readonly StageResult<R>[]): void {
     const { records, plan: { isSink } } = visit;
     const dead: DeadLetter<R>[] = [];
-    records.indexes.forEach((index, i) => {
+    const { indexes } = records;
+    const outcomes = this.#outcomes;
+    for (let i = 0; i < indexes.length; i++) {
+      const index = indexes[i] as number;
       const result = results[i];
       assertInvariant(result !== undefined, "a delivery has a result for each record");
       if (result.kind === "dead") dead.push(toLetter(visit.plan, records.at(i), result));
       else if (result.kind === "outputs" && (result.isSplit || countOutputs(result) > 1)) {
         visit.split.add(index);
       } // Dead in any branch counts more than delivered, and delivered more than filtered.
-      else if (isSink && result.kind !== "outputs" && this.#outcomes[index] !== STATUS.dead) {
-        this.#outcomes[index] = STATUS.delivered;
+      else if (isSink && result.kind !== "outputs" && outcomes[index] !== STATUS.dead) {
+        outcomes[index] = STATUS.delivered;
       }
-    });
+    }
     this.#addDeadLetters(dead, visit.failed);
     const { state } = visit;
     if (!isSink && dead.length === 0 && state.kind === "delivering") {

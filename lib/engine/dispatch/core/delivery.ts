@@ -9,6 +9,7 @@ import {
   describeGrowth,
   FaultSearch,
   growthOf,
+  isSuccess,
   type RecordList,
   type Result,
 } from "../../../model/record/mod.ts";
@@ -31,6 +32,9 @@ export type DeliveryStage = {
   readonly limits: DeliveryLimits;
   readonly rng: Rng;
 };
+
+type Failure<R> = Extract<Result<R>, { readonly kind: "failed" }>;
+type Success<R> = Exclude<Result<R>, Failure<R>>;
 
 export type DeliveryState =
   /** The records with these indexes are next. */
@@ -145,11 +149,19 @@ export class Delivery<R extends Item> {
     if (state.kind !== "sending") return false;
     const open: number[] = [];
     const failedBefore = this.#failed.length;
-    for (let i = 0; i < state.indexes.length; i++) {
-      const [index, verdict] = [state.indexes[i] as number, verdicts[from + i]];
+    const { indexes } = state;
+    for (let i = 0; i < indexes.length;) {
+      const end = findSuccessEnd(verdicts, from + i, from + indexes.length) - from;
+      if (end > i) {
+        this.#accept(indexes, i, end, verdicts, from, now);
+        i = end;
+        continue;
+      }
+      const index = indexes[i] as number;
+      const verdict = verdicts[from + i++] as Failure<R> | undefined;
       this.#noteRequest(index, verdict);
-      if (isVerdict(verdict)) this.#judge(index, verdict, now);
-      else open.push(index);
+      if (verdict === undefined || verdict.isUnsent) open.push(index);
+      else this.#judge(index, verdict, now);
     }
     this.#search.onAnswered(state.indexes.length, open);
     const failedCount = this.#failed.length - failedBefore;
@@ -187,7 +199,11 @@ export class Delivery<R extends Item> {
       if (verdict?.kind === "failed" && verdict.isUnsent) break;
       this.detector.markTried(index);
       if (verdict === undefined) continue;
-      if (verdict.kind !== "failed" || !verdict.isRetryable) {
+      if (verdict.kind !== "failed") {
+        this.#accept(indexes, i, i + 1, verdicts, 0, now);
+        continue;
+      }
+      if (!verdict.isRetryable) {
         this.#judge(index, verdict, now);
         continue;
       }
@@ -429,21 +445,43 @@ export class Delivery<R extends Item> {
     if (verdict?.kind === "failed" && verdict.request) this.requests.set(index, verdict.request);
   }
 
-  #judge(index: number, verdict: Result<R>, now: Instant): void {
-    const { health, retry } = this.stage;
-    if (verdict.kind !== "failed") {
-      if (this.requests.size > 0) this.requests.delete(index);
-      this.results[index] = verdict;
-      this.growthBytes += growthOf(verdict, this.records.sizes[index] as number);
-      // If it has to come again behind a retried record, it has all its retries again.
-      if (this.#attempts.size > 0 && this.#attempts.delete(index)) {
-        this.#lateSuccess = Math.min(this.#lateSuccess, index);
-        if (this.#waitsForRetries && index < this.#overtakenEnd) health.onLateSuccess(now.wall);
-      }
+  /** The records of `indexes` from `start` up to and excluding `end` have succeeded. Their verdicts are `offset` later. */
+  #accept(
+    indexes: readonly number[],
+    start: number,
+    end: number,
+    verdicts: readonly (Result<R> | undefined)[],
+    offset: number,
+    now: Instant,
+  ): void {
+    const { results, records: { sizes } } = this;
+    const hasHistory = this.requests.size > 0 || this.#attempts.size > 0;
+    let growthBytes = 0;
+    for (let i = start; i < end; i++) {
+      const index = indexes[i] as number;
+      const verdict = verdicts[offset + i] as Success<R>;
+      results[index] = verdict;
+      growthBytes += growthOf(verdict, sizes[index] as number);
+      if (hasHistory) this.#forgetFailures(index, now);
       if (index > this.#overtakenEnd) this.#overtakenEnd = index;
-      this.streak?.reset();
-      return health.onSuccess();
     }
+    this.growthBytes += growthBytes;
+    this.streak?.reset();
+    this.stage.health.onSuccess(end - start);
+  }
+
+  #forgetFailures(index: number, now: Instant): void {
+    this.requests.delete(index);
+    // If it has to come again behind a retried record, it has all its retries again.
+    if (!this.#attempts.delete(index)) return;
+    this.#lateSuccess = Math.min(this.#lateSuccess, index);
+    if (this.#waitsForRetries && index < this.#overtakenEnd) {
+      this.stage.health.onLateSuccess(now.wall);
+    }
+  }
+
+  #judge(index: number, verdict: Failure<R>, now: Instant): void {
+    const { health, retry } = this.stage;
     const { error, isRetryable, isInconclusive } = verdict;
     health.onError(error, now.wall);
     if (!isInconclusive) health.onVerdict();
@@ -476,6 +514,13 @@ export class Delivery<R extends Item> {
   }
 }
 
-function isVerdict<R>(verdict: Result<R> | undefined): verdict is Result<R> {
-  return verdict !== undefined && (verdict.kind !== "failed" || verdict.isUnsent !== true);
+/** Returns the index of the first verdict from `from` on that is missing or a failure; `to` if there is none before. */
+function findSuccessEnd<R>(
+  verdicts: readonly (Result<R> | undefined)[],
+  from: number,
+  to: number,
+): number {
+  let end = from;
+  while (end < to && isSuccess(verdicts[end])) end++;
+  return end;
 }

@@ -66,14 +66,14 @@ export class StageHealth {
     if (kinds.some((kind) => kind === this.#state.kind)) this.#state = FLOWING;
   }
 
-  onVerdict(): void {
-    this.verdictCount++;
+  onVerdict(count: number = 1): void {
+    this.verdictCount += count;
     if (this.#state.kind === "failing") this.#state = FLOWING;
   }
 
-  onSuccess(): void {
-    this.onVerdict();
-    this.processedCount++;
+  onSuccess(count: number): void {
+    this.onVerdict(count);
+    this.processedCount += count;
   }
 
   /** An attempt has failed. */
