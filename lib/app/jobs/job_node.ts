@@ -125,6 +125,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
     gauge: guard,
     hasLateWrites: dataDir !== undefined,
     unstoredSourceBytes: options.batchLimits?.unstoredSourceBytes,
+    batchBytes: options.batchLimits?.batchBytes,
   });
   const standardInput = new StandardInput(Deno.stdin, systemTimers);
   let stopDelivery = async () => {};

@@ -33,6 +33,10 @@ export const RECORD_LIMITS = {
   unstoredSourceBytes: 16 * MIB,
   /** The same with the records that sinks hold for an object. */
   unstoredHeldBytes: 24 * MIB,
+  /** A source that is a batch ahead waits so long for its pipeline to take one. Otherwise the pipeline is slow. */
+  readAheadWaitMs: 250,
+  /** Time for which the source of a slow pipeline reads without that wait. */
+  slowPipelineMs: 2_000,
   /** Memory for the dead letters that a job without a data directory has not reported yet. */
   unreportedLetterBytes: 4 * MIB,
   /** Records per pushed batch. */

@@ -202,9 +202,9 @@ export class Partition {
     return this.numbered.take(pipelineId, { ...limits, upTo });
   }
 
-  /** See `RecordLog.hasMoreBytes`. */
+  /** Whether the records that the pipeline has not taken from one of the logs exceed `bytes`. */
   hasMoreBytes(pipelineId: string, bytes: number): boolean {
-    return this.logs().some((log) => log.hasMoreBytes(pipelineId, bytes));
+    return this.logs().some((log) => log.countUntakenBytes(pipelineId, bytes) > bytes);
   }
 
   /** See `firstCurrent`. */

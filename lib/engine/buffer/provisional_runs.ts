@@ -56,6 +56,12 @@ export class ProvisionalRuns {
     entry.bytes = 0;
   }
 
+  /** Frees the records of a finished run that is never stored. Its commit needs only the position. */
+  onSettled(run: RecordRun): void {
+    const isUnstored = this.#runs.get(run)?.partition.isUnstored === true;
+    if (isUnstored && run.finishedUntil(0, run.count) === run.count) this.onHeld(run);
+  }
+
   end(run: RecordRun, isAccepted: boolean): void {
     const entry = this.#runs.get(run);
     if (entry === undefined) return;

@@ -12,6 +12,7 @@ import {
   type StateChange,
   STATUS,
   type Status,
+  type StatusCounts,
   type StatusRange,
 } from "./record_run.ts";
 import type { KeyWindow } from "./key_window.ts";
@@ -233,21 +234,21 @@ export class RecordBuffer {
   settle(slice: Slice, outcomes: Outcome | readonly Status[]): StateChange[] {
     const backlog = this.backlog(slice.pipelineId);
     this.#settled.add(slice);
-    const count = slice.count - countOf(STATUS.waiting, outcomes, slice.count);
-    this.flow.add(backlog, -count);
+    let count = slice.count;
+    let deadCount = 0;
     let at = 0;
     for (const { run, from, to } of slice.parts) {
       const ledger = this.#ledger(slice.pipelineId, run.audience);
-      if (typeof outcomes === "number") ledger.settle(outcomes, to - from);
-      else {
-        const own = outcomes.slice(at, at += to - from);
-        for (const outcome of OUTCOMES) ledger.settle(outcome, countOf(outcome, own, own.length));
-      }
+      const counts = countOutcomes(outcomes, at, at += to - from);
+      for (const outcome of OUTCOMES) ledger.settle(outcome, counts[outcome]);
+      count -= counts[STATUS.waiting];
+      deadCount += counts[STATUS.dead];
     }
-    if (slice.parts.some(({ run }) => isReplay(run))) {
-      backlog.addReplays(-count, countOf(STATUS.dead, outcomes, slice.count));
-    }
-    return slice.log.settle(slice, outcomes);
+    this.flow.add(backlog, -count);
+    if (slice.parts.some(({ run }) => isReplay(run))) backlog.addReplays(-count, deadCount);
+    const changes = slice.log.settle(slice, outcomes);
+    for (const { run } of slice.parts) this.provisional.onSettled(run);
+    return changes;
   }
 
   isSettled(slice: Slice): boolean {
@@ -412,9 +413,13 @@ function isReplay({ audience }: RecordRun): boolean {
   return audience.stageId !== undefined;
 }
 
-function countOf(status: Status, outcomes: Outcome | readonly Status[], count: number): number {
-  if (typeof outcomes === "number") return outcomes === status ? count : 0;
-  let found = 0;
-  for (let i = 0; i < outcomes.length; i++) if (outcomes[i] === status) found++;
-  return found;
+function countOutcomes(
+  outcomes: Outcome | readonly Status[],
+  from: number,
+  to: number,
+): StatusCounts {
+  const counts: StatusCounts = [0, 0, 0, 0];
+  if (typeof outcomes === "number") counts[outcomes] = to - from;
+  else for (let i = from; i < to; i++) counts[outcomes[i] as Status]++;
+  return counts;
 }

@@ -201,20 +201,16 @@ export class RecordLog {
     }
   }
 
-  /** Whether the records after the last one that the pipeline has taken exceed `bytes`. */
-  hasMoreBytes(pipelineId: string, bytes: number): boolean {
-    if (this.isEmpty) return false;
+  /** The size of the records after the last one that the pipeline has taken. Counting ends above `enoughBytes`. */
+  countUntakenBytes(pipelineId: string, enoughBytes: number): number {
+    if (this.isEmpty) return 0;
     const reader = this.#readerOf(pipelineId);
     let sum = 0;
-    for (let at = reader.part; at < this.#parts.length; at++) {
+    for (let at = reader.part; at < this.#parts.length && sum <= enoughBytes; at++) {
       const { run, from, to } = this.#parts[at] as RunPart;
-      const start = at === reader.part ? Math.max(from, reader.index) : from;
-      for (let i = start; i < to; i++) {
-        sum += run.sizes[i] ?? 0;
-        if (sum > bytes) return true;
-      }
+      sum += run.countBytes(at === reader.part ? Math.max(from, reader.index) : from, to);
     }
-    return false;
+    return sum;
   }
 
   #read(reader: Reader, pipelineId: string, limits: SliceLimits, slice: NewSlice): void {
@@ -397,15 +393,17 @@ function takeFrom(
   if (slot < 0) return to;
   const { upTo } = limits;
   const end = upTo === undefined || run.first === 0n ? to : Math.min(to, run.countUpTo(upTo));
+  const { sizes } = run;
   let index = from;
   while (index < end) {
-    if (run.statusOf(index, slot) !== STATUS.waiting) {
-      index++;
+    const start = index;
+    const sameUntil = run.sameStatusUntil(slot, start, end);
+    if (run.statusOf(start, slot) !== STATUS.waiting) {
+      index = sameUntil;
       continue;
     }
-    const start = index;
-    for (; index < end && run.statusOf(index, slot) === STATUS.waiting; index++) {
-      const size = run.sizes[index] ?? 0;
+    for (; index < sameUntil; index++) {
+      const size = sizes[index] as number;
       const isFull = slice.count >= limits.records ||
         (slice.count > 0 && slice.bytes + size > limits.bytes);
       if (isFull && !endsWithinTransaction(slice, run, start, index)) break;

@@ -92,6 +92,8 @@ export class RecordRun {
   #positions: number | Float64Array | undefined;
   /** Two bits per record and pipeline; a number while all records are alike. */
   readonly #words: (number | Uint32Array)[];
+  /** The records before this index are finished. Each settled batch asks for them again. */
+  #finishedCount = 0;
 
   constructor(
     readonly audience: Audience,
@@ -150,6 +152,14 @@ export class RecordRun {
     const from = this.countUpTo(sequence);
     if (from === this.count || this.numberAt(from) !== sequence + 1n) return sequence;
     return sequence + BigInt(this.countConsecutive(from, this.count));
+  }
+
+  /** The size of the records from `from` up to and excluding `to`. */
+  countBytes(from: number, to: number): number {
+    const { sizes } = this;
+    let sum = 0;
+    for (let i = from; i < to; i++) sum += sizes[i] as number;
+    return sum;
   }
 
   isWithinTransaction(index: number): boolean {
@@ -218,11 +228,21 @@ export class RecordRun {
   *statusRanges(slot: number, from: number, to: number): Generator<StatusRange> {
     for (let start = from; start < to;) {
       const status = this.statusOf(start, slot);
-      let end = start + 1;
-      while (end < to && this.statusOf(end, slot) === status) end++;
+      const end = this.sameStatusUntil(slot, start, to);
       yield { status, from: start, to: end };
       start = end;
     }
+  }
+
+  /** Index of the first record after `from` that has another status in a pipeline; `to` if there is none before. */
+  sameStatusUntil(slot: number, from: number, to: number): number {
+    const words = this.#words[Math.floor(slot / PIPELINES_PER_WORD)] ?? 0;
+    if (typeof words === "number") return to;
+    const mask = 3 << slot % PIPELINES_PER_WORD * BITS;
+    const first = words[from] as number;
+    let end = from + 1;
+    while (end < to && (((words[end] as number) ^ first) & mask) === 0) end++;
+    return end;
   }
 
   countStatuses(slot: number, from: number, to: number): StatusCounts {
@@ -243,6 +263,7 @@ export class RecordRun {
     const at = Math.floor(slot / PIPELINES_PER_WORD);
     const shift = slot % PIPELINES_PER_WORD * BITS;
     const set = (word: number) => (word & ~(3 << shift) | status << shift) >>> 0;
+    this.#finishedCount = Math.min(this.#finishedCount, from);
     let words = this.#words[at] ?? 0;
     if (typeof words === "number") {
       if (from === 0 && to === this.count) {
@@ -261,6 +282,7 @@ export class RecordRun {
     const known = this.#words[at] ?? 0;
     const words = typeof known === "number" ? new Uint32Array(this.count).fill(known) : known;
     this.#words[at] = words;
+    this.#finishedCount = Math.min(this.#finishedCount, from);
     for (let i = 0; i < statuses.length; i++) {
       words[from + i] = words[from + i]! & ~(3 << shift) | statuses[i]! << shift;
     }
@@ -278,23 +300,33 @@ export class RecordRun {
 
   /** Whether no pipeline has the record waiting. */
   isFinished(index: number): boolean {
-    let pipelines = this.audience.pipelineIds.length;
-    for (let at = 0; at < this.#words.length; at++, pipelines -= PIPELINES_PER_WORD) {
-      const word = this.#word(at, index);
-      const all = Math.min(pipelines, PIPELINES_PER_WORD);
-      const mask = LOW_BITS & (2 ** (all * BITS) - 1);
-      if (((word | word >>> 1) & mask) !== mask) return false;
-    }
-    return true;
+    return this.#findUnfinished(index, index + 1) > index;
   }
 
   /** Index of the first unfinished record from `from` on; `to` if there is none before. */
   finishedUntil(from: number, to: number): number {
-    const isUniform = this.#words.every((words) => typeof words === "number");
-    if (isUniform) return from < to && !this.isFinished(from) ? from : to;
-    let index = from;
-    while (index < to && this.isFinished(index)) index++;
-    return index;
+    if (from > this.#finishedCount) return this.#findUnfinished(from, to);
+    if (to > this.#finishedCount) {
+      this.#finishedCount = this.#findUnfinished(this.#finishedCount, to);
+    }
+    return Math.min(to, this.#finishedCount);
+  }
+
+  #findUnfinished(from: number, to: number): number {
+    let end = to;
+    let pipelines = this.audience.pipelineIds.length;
+    for (const words of this.#words) {
+      const mask = LOW_BITS & (1 << Math.min(pipelines, PIPELINES_PER_WORD) * BITS) - 1;
+      pipelines -= PIPELINES_PER_WORD;
+      if (typeof words === "number") {
+        if (!hasOutcomes(words, mask)) end = Math.min(end, from);
+        continue;
+      }
+      let index = from;
+      while (index < end && hasOutcomes(words[index] as number, mask)) index++;
+      end = Math.min(end, index);
+    }
+    return end;
   }
 
   /**
@@ -320,6 +352,7 @@ export class RecordRun {
   }
 
   restoreStates(states: readonly number[]): void {
+    this.#finishedCount = 0;
     const [first = 1] = states;
     const isUniform = states.every((state) => state === first);
     this.#words[0] = isUniform ? first >>> 1 : Uint32Array.from(states, (state) => state >>> 1);
@@ -329,4 +362,9 @@ export class RecordRun {
     const words = this.#words[at] ?? 0;
     return typeof words === "number" ? words : words[index] ?? 0;
   }
+}
+
+/** `mask` has the low bit of each pipeline. */
+function hasOutcomes(word: number, mask: number): boolean {
+  return ((word | word >>> 1) & mask) === mask;
 }

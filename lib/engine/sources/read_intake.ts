@@ -2,6 +2,7 @@ import type { Storage } from "../../steps/mod.ts";
 import {
   assertInvariant,
   ConveyorError,
+  DELIVERY_LIMITS,
   type Millis,
   RECORD_LIMITS,
   type Revision,
@@ -25,6 +26,7 @@ import type { Audiences } from "../store/audiences.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
 import type { LateWrites } from "./late_writes.ts";
 import type { PausedReads } from "./paused_reads.ts";
+import { ReadAhead } from "./read_ahead.ts";
 import type { HeldRead } from "./source_memory.ts";
 
 export type ReadIntakeOptions = NodeParts & {
@@ -32,6 +34,7 @@ export type ReadIntakeOptions = NodeParts & {
   readonly memory: Pick<MemoryBudget, "isFullOfReads">;
   readonly lateWrites: LateWrites | undefined;
   readonly unstoredSourceBytes?: number | undefined;
+  readonly batchBytes?: number | undefined;
   readonly pausedReads: PausedReads;
   readonly positions: SourcePositions;
   readonly audiences: Audiences;
@@ -62,8 +65,12 @@ export class ReadIntake {
   readonly #gaps = new WeakMap<Partition, { readonly epoch: Revision; readonly since: Millis }>();
   /** The partitions whose sources wait for room, with the pipelines that take their records. */
   readonly #waiting = new Map<Partition, readonly string[]>();
+  readonly #readAhead: ReadAhead;
 
-  constructor(private readonly options: ReadIntakeOptions) {}
+  constructor(private readonly options: ReadIntakeOptions) {
+    const { batchBytes: limitBytes = DELIVERY_LIMITS.batchBytes } = options;
+    this.#readAhead = new ReadAhead({ ...options, limitBytes });
+  }
 
   /** A source continues after the last accepted record, so this node needs all of them first. */
   mayRead(partition: Partition): boolean {
@@ -114,6 +121,10 @@ export class ReadIntake {
           pipelineIds,
           isPressable ? reading.held.pressed : signal,
         );
+        continue;
+      }
+      if (!storesFirst && this.#readAhead.isAhead(partition, pipelineIds)) {
+        await this.#readAhead.wait(partition, pipelineIds, signal);
         continue;
       }
       const run = toRun(batch, from, to, audiences.get(pipelineIds));
@@ -267,19 +278,25 @@ function toRun(batch: ReadBatch, from: number, to: number, audience: Audience): 
   const { records } = batch;
   const { numbers } = records.parts;
   const sizes = new Uint32Array(to - from);
-  const distances = new Float64Array(to - from);
   for (let i = from; i < to; i++) {
     assertInvariant(i === 0 || numbers[i]! > numbers[i - 1]!, "the numbers of a source rise");
     sizes[i - from] = records.sizeAt(i) + ENVELOPE_BYTES;
-    distances[i - from] = numbers[i]! - numbers[from]!;
   }
-  const hasHoles = distances.at(-1) !== distances.length - 1;
-  const first = records.sequenceAt(from);
-  const run = new RecordRun(
-    audience,
-    { first, distances: hasHoles ? distances : undefined },
-    sizes,
-  );
+  const distances = findDistances(numbers, from, to);
+  const run = new RecordRun(audience, { first: records.sequenceAt(from), distances }, sizes);
   run.memory = { batch, from };
   return run;
+}
+
+/** Undefined if the numbers are consecutive. */
+function findDistances(
+  numbers: ArrayLike<number>,
+  from: number,
+  to: number,
+): Float64Array | undefined {
+  const first = numbers[from] as number;
+  if ((numbers[to - 1] as number) - first === to - 1 - from) return undefined;
+  const distances = new Float64Array(to - from);
+  for (let i = from; i < to; i++) distances[i - from] = (numbers[i] as number) - first;
+  return distances;
 }

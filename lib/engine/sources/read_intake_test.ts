@@ -17,12 +17,14 @@ const LONG_MS = 10 * RECORD_LIMITS.finishingMs;
 type ReadingOptions = {
   readonly partitionCount?: number;
   readonly onRead?: (node: TestNode) => unknown;
+  /** How long the source reads before the test goes on. */
+  readonly durationMs?: number;
 };
 type Reading = { readonly node: TestNode; readonly time: VirtualTime; count: number };
 
 /** Reads records of 1 MiB as fast as the node takes them, into the partitions in turn. */
 async function startReading(
-  { partitionCount = 1, onRead }: ReadingOptions,
+  { partitionCount = 1, onRead, durationMs = LONG_MS }: ReadingOptions,
 ): Promise<Reading> {
   const node = new TestNode();
   const time = node.clock = node.timers = new VirtualTime();
@@ -44,7 +46,7 @@ async function startReading(
       await onRead?.(node);
     }
   })();
-  await time.advance(LONG_MS);
+  await time.advance(durationMs);
   return reading;
 }
 
@@ -95,4 +97,28 @@ Deno.test("a source waits until dead letters are reported", async () => {
   await node.router.writer.write({ removedDeadLetters: [...node.disk.deadLetters.values()] });
   await time.advance(LONG_MS);
   assert.deepEqual([reading.count, node.ledger.dead], [2 * limit, 2 * limit]);
+});
+
+Deno.test("a source stays one batch ahead of a fast pipeline, and reads on if that stalls", async () => {
+  const reading = await startReading({ durationMs: 1 });
+  const { node, time } = reading;
+  for (let taken = 0; taken < 5; taken++) {
+    assert.equal(reading.count, taken + 1);
+    await node.finish(node.take(1)!);
+    await time.advance(RECORD_LIMITS.readAheadWaitMs - 10);
+  }
+  assert.equal(reading.count, 6);
+  await time.advance(10);
+  assert.equal(reading.count, 5 + FITTING_COUNT);
+});
+
+Deno.test("a finished run leaves the memory before its commit", async () => {
+  const { node } = await startReading({});
+  const { buffer } = node.router;
+  const bytesBefore = buffer.provisional.bytes;
+  const slice = node.take(1)!;
+  buffer.settle(slice, STATUS.delivered);
+  assert.equal(slice.parts[0]?.run.memory, undefined);
+  assert.equal(buffer.provisional.bytes, bytesBefore / FITTING_COUNT * (FITTING_COUNT - 1));
+  assert.equal(node.partition().committedOffset, 0n);
 });
