@@ -102,6 +102,8 @@ export type SinkKind<Options = unknown> =
   & {
     /** Whether the sink writes in bulk. Its default batch is then four times as large. */
     readonly isBulk?: boolean;
+    /** A larger default batch, for a bulk sink whose calls cost about the same at any size. */
+    readonly bulkRecords?: number;
   };
 
 /** The declaration of any step, as the catalog lists it. */

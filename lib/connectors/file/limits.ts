@@ -22,6 +22,8 @@ export const FILE_LIMITS = {
   checkBytesPerSecond: 1 * MIB,
   /** Bytes of a CSV file that is rewritten for a new column. A larger one is rotated. */
   csvRewriteBytes: 64 * MIB,
+  /** Records per write, unless the stage sets `batch`. Each write opens and syncs the file. */
+  batchRecords: 4_000,
   /** Time for which a sink does not check again that it may write a file. */
   checkMs: 1_000,
   /** Files that a sink writes at the same time. */

@@ -35,6 +35,7 @@ import {
   TEMPLATE_DETAILS,
 } from "../../steps/options/template.ts";
 import type { SinkContext, Step } from "../../steps/step.ts";
+import { FILE_LIMITS } from "./limits.ts";
 import { EarlierNotation } from "./write/earlier_notation.ts";
 import { FileStore } from "./write/file_store.ts";
 import { LineSink } from "./write/line_sink.ts";
@@ -149,6 +150,7 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
     ...checkLayout(written, "path"),
   ],
   isBulk: true,
+  bulkRecords: FILE_LIMITS.batchRecords,
   files: { isLocal: true, outputPath: samplePath },
   whyJobOnly(written) {
     if (isNamedWorkbook(written)) return WHOLE_WORKBOOK;

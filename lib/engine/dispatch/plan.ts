@@ -37,12 +37,16 @@ export function planOf(
     ({ to }) => to,
   );
   const heads = [...calledStages(routes)].filter(([id]) => headOf(id) === id);
-  const hasBulkBatches = stages.some((it) =>
-    isBulkSink(it) && it.batch.maxRecords === 0 && it.maxRecordsPerSecond === 0
+  const unlimited = stages.filter((it) =>
+    it.batch.maxRecords === 0 && it.maxRecordsPerSecond === 0
+  );
+  // A pass pauses by itself, so it gets the larger batches of a bulk sink whole.
+  const passRecords = Math.max(
+    limits.batchRecords,
+    ...unlimited.map((it) => findDefaultRecords(it, limits)),
   );
   const plans = heads.map(([id, stage]): StagePlan => ({
-    // A pass pauses by itself, so it gets the larger batches of a bulk sink whole.
-    ...stagePlanOf(stage, limits, isBulkSink(stage) || (hasBulkBatches && runsInPass(stage))),
+    ...stagePlanOf(stage, limits, runsInPass(stage) ? passRecords : findDefaultRecords(stage, limits)),
     tail: routes.passOf(id).slice(1).map(({ id }) => ({ id, pausedBecause: pauseOf(id) })),
     id,
     key: identities.get(id)?.key ?? id,
@@ -82,7 +86,7 @@ export function planOf(
 function stagePlanOf(
   stage: Stage,
   limits: DeliveryLimits,
-  isBulk: boolean,
+  defaultRecords: number,
 ): Omit<
   StagePlan,
   "id" | "key" | "input" | "partsVersion" | "upstreamIds" | "pausedBecause" | "tail"
@@ -96,15 +100,18 @@ function stagePlanOf(
     keepsTransactions: isReplica(stage),
     maxCalls: Math.min(parallelism || limits.concurrentCalls, limits.concurrentCallsMax),
     batchRecords: Math.min(
-      batch.maxRecords || limits.batchRecords * (isBulk ? limits.bulkFactor : 1),
+      batch.maxRecords || defaultRecords,
       maxRecordsPerSecond || Infinity,
     ),
     maxRecordsPerSecond,
   };
 }
 
-function isBulkSink({ stageType, builtin }: Stage): boolean {
-  return stageType === "sink" && findStep("sink", builtin)?.isBulk === true;
+/** Returns the records per call of a stage that sets no `batch`. */
+function findDefaultRecords({ stageType, builtin }: Stage, limits: DeliveryLimits): number {
+  const sink = stageType === "sink" ? findStep("sink", builtin) : undefined;
+  if (!sink?.isBulk) return limits.batchRecords;
+  return Math.max(limits.batchRecords * limits.bulkFactor, sink.bulkRecords ?? 0);
 }
 
 function isOrdered({ ordering }: Stage): boolean {

@@ -13,6 +13,7 @@ export type DescribedStep = {
   readonly name: string;
   readonly summary: string;
   readonly isBulk?: boolean;
+  readonly bulkRecords?: number;
   /** YAML of the step as in a manifest. */
   readonly example: string;
   /** Of the value of the step. */

@@ -1,15 +1,21 @@
 // Turns cells off, or counts in which form the sinks read their rows. The product has no switch for that.
 
 import { COPY_BATCH_LIMITS } from "../../../lib/base/mod.ts";
+import { FILE_SINK } from "../../../lib/connectors/file/sink.ts";
 import { RecordList, type StepRecord } from "../../../lib/model/record/mod.ts";
 
 const LIST: RecordList = RecordList.prototype;
 
 /** Gives `copy` batches of 1,000 rows, so that a small table has several. */
 export function shrinkBatches(): Disposable {
+  const stack = new DisposableStack();
   const original = { ...COPY_BATCH_LIMITS };
+  const { bulkRecords } = FILE_SINK;
   Object.assign(COPY_BATCH_LIMITS, { bulkFactor: 2 });
-  return { [Symbol.dispose]: () => void Object.assign(COPY_BATCH_LIMITS, original) };
+  Object.assign(FILE_SINK, { bulkRecords: 0 });
+  stack.defer(() => void Object.assign(COPY_BATCH_LIMITS, original));
+  stack.defer(() => void Object.assign(FILE_SINK, { bulkRecords }));
+  return stack;
 }
 
 export function disableCells(): Disposable {
