@@ -1,5 +1,5 @@
 /** Opens the data directory and the Raft port, and makes the node a member of its cluster. */
-import { Notifier } from "../engine/mod.ts";
+import { Notifier } from "../engine/node_services.ts";
 import { WaitingNotice } from "../api/grpc/mod.ts";
 import { type Metrics, timedLogStore } from "../api/metrics/mod.ts";
 import type { Config } from "../base/config/mod.ts";

@@ -14,11 +14,6 @@ export {
 } from "./changes/plan/obstacles.ts";
 export type { ReaderOptions } from "./changes/change_reader.ts";
 export { listNames, select } from "./changes/selection.ts";
-export { CutoverRefused } from "./cutover/apply.ts";
-export { cutOver, prepare, review } from "./cutover/cutover.ts";
-export type { Move, MovingPipeline } from "./cutover/move.ts";
-export type { Plan } from "./cutover/plan/draft.ts";
-export type { Mapping } from "./cutover/plan/pair.ts";
 export { sendRequests } from "./mirror/requests.ts";
 export { type OtherSink, sharesTarget } from "./mirror/shared_target.ts";
 export { newVerdict, type Verdict, Verification } from "./mirror/verify.ts";

@@ -25,10 +25,8 @@ export type {
   PipelineReport,
   SummaryReport,
 } from "./all_nodes/cluster_progress.ts";
-export { deleteAbandonedOffsets } from "./all_nodes/abandoned_offsets.ts";
-export { ClusterRecords } from "./all_nodes/cluster_records.ts";
+export type { ClusterRecords } from "./all_nodes/cluster_records.ts";
 export type { ClusterSearch } from "./all_nodes/cluster_search.ts";
-export { takeReadings } from "./all_nodes/history_readings.ts";
 export type { NodeUsage } from "./all_nodes/messages.ts";
 export type {
   PipelineSummary,
@@ -37,8 +35,7 @@ export type {
 } from "./all_nodes/pipeline_progress.ts";
 export { findMissingRecords, lagOf, type MissingRecords } from "./all_nodes/pipeline_summary.ts";
 export type { HeldPartition } from "./all_nodes/stranded_partitions.ts";
-export { handOverHistory } from "./all_nodes/history_hand_over.ts";
-export { Balancer } from "./balance/balancer.ts";
+export type { Balancer } from "./balance/balancer.ts";
 export { encodeDeadRecord } from "./dead_letters/dead_letter_reader.ts";
 export { reasonOf } from "./dead_letters/reason.ts";
 export { RecordSelection, type SelectedRecord } from "./dead_letters/record_selection.ts";
@@ -70,12 +67,11 @@ export { SourceManager } from "./sources/source_manager.ts";
 export { RecordRouter, type RecordRouterOptions } from "./record_router.ts";
 export { decodeBatch, type RecordBatch } from "./wire/record_batch.ts";
 export { decodeRecordId, encodeFullRecordId, encodeRecordId } from "../model/record/mod.ts";
-export { departWorker } from "./all_nodes/worker_departure.ts";
 export type { ClusterProblems } from "./all_nodes/cluster_problems.ts";
 export { findRepeats } from "./problems/pipeline_problems.ts";
 export { toAnnounced } from "./alerts/alert_message.ts";
 export { AlertReceiver } from "./alerts/alert_receiver.ts";
-export { Notifier } from "./alerts/notifier.ts";
+export type { Notifier } from "./alerts/notifier.ts";
 export { findDiskProblems } from "./problems/disk_problems.ts";
 export { callReceiver } from "./alerts/call_receiver.ts";
 export { JobKeys } from "./keys/job_keys.ts";

@@ -1,5 +1,5 @@
 /** The rules that each connector has in its `layer.json`, so that no shared table lists connectors. */
-import { z } from "zod";
+import * as z from "zod";
 import { findCycles } from "./cycles.ts";
 import { findClosest, folderPathOf, type Place } from "./place.ts";
 

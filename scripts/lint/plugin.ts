@@ -34,6 +34,16 @@ export function createPlugin(allowances: Allowances): Deno.lint.Plugin {
           },
         }),
       },
+      "zod-namespace": {
+        create: (context) => ({
+          "ImportDeclaration > ImportSpecifier"(node: Deno.lint.ImportSpecifier): void {
+            const declaration = context.sourceCode.getText(node.parent);
+            if (!/^import \{.*\bz\b.*"zod"/s.test(declaration)) return;
+            const message = "this import bundles all translations of zod; write import * as z";
+            context.report({ node, message });
+          },
+        }),
+      },
       "no-paired-declaration": {
         create(context) {
           const found: Deno.lint.Node[] = [];

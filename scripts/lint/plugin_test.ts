@@ -31,3 +31,8 @@ Deno.test("a property must be awaited or returned", () => {
     assert.deepEqual(rulesOf(`await ${call} const b = () => ${call}`), [], call);
   }
 });
+
+Deno.test("zod must be imported as a namespace", () => {
+  assert.deepEqual(rulesOf('import { z } from "zod";'), ["conveyor/zod-namespace"]);
+  assert.deepEqual(rulesOf('import * as z from "zod"; import { z as y } from "./z.ts";'), []);
+});

@@ -8,6 +8,8 @@ import { ROOT, runDeno, withTempDir } from "../support/nodes.ts";
 
 const PACKAGE = /\/npm\/[^/]+\/((?:@[^/]+\/)?[^/]+)\/\d[^/]*\/(.*)/;
 const MANUAL = /\/lib\/.*\/manual\/|\/marked\//;
+const ONLY_FOR_NODES =
+  /\/lib\/(databases\/cutover|engine\/node_services|connectors\/file\/follow\/log_source)\b/;
 
 Deno.test("a job on files loads only these packages and folders", () =>
   withTempDir(async (cwd) => {
@@ -43,6 +45,7 @@ Deno.test("a job on files loads only these packages and folders", () =>
       "zod",
     ]);
     assert.deepEqual(find(MANUAL, 0), []);
+    assert.deepEqual(find(ONLY_FOR_NODES, 1), []);
     const ofGrpc = urls.filter((url) => url.includes("/@grpc/"));
     assert.deepEqual(find(PACKAGE, 2, ofGrpc), ["build/src/constants.js"]);
     assert.deepEqual(

@@ -13,7 +13,6 @@ import { checkFileLoop } from "./loop.ts";
 import { FILE_SOURCE_DETAILS } from "./source_details.ts";
 import { FileSource } from "./load/file_source.ts";
 import { findEarliestOffset } from "./follow/log_position.ts";
-import { LogSource } from "./follow/log_source.ts";
 import { CHOICE_OPTIONS } from "./repair.ts";
 import { checkChoice, type LoadOptions, pathsIn, SOURCE_OPTIONS } from "./source_options.ts";
 import { pathOf } from "./file_pattern.ts";
@@ -51,11 +50,11 @@ export const FILE_SOURCE = source({
   samples: { options: (path) => ({ path, follow: false }) },
   whyJobOnly: ({ unzip }) =>
     unzip ? "unzip reads an archive once; run the pipeline with once, or unpack it" : undefined,
-  create(options, context) {
+  async create(options, context) {
     const { follow, format } = options;
     const isLog = format === "container" || (follow && !isStandardInput(pathOf(options)));
     const loaded = options as LoadOptions;
-    const step = isLog ? new LogSource(options, context) : new FileSource(loaded, context);
+    const step = isLog ? new (await import("./follow/log_source.ts")).LogSource(options, context) : new FileSource(loaded, context);
     return Object.assign(step, {
       offer(signal: AbortSignal, cleanUp: AsyncDisposableStack): Promise<FileOffer> {
         const list = (): Promise<Listing> => listInput(loaded, context, signal, cleanUp);

@@ -2,7 +2,6 @@ import { sink } from "../../steps/define_step.ts";
 import { TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import { inspectRequestTls, REQUEST_SECRETS } from "./headers.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
-import { HttpSink } from "./send/http_sink.ts";
 import { checkSinkOptions, OPTIONS } from "./send/options.ts";
 import { URL_SEGMENT } from "./url_template.ts";
 
@@ -73,5 +72,5 @@ waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,
   target: { rules: { value: URL_SEGMENT }, showsRecords: true },
   identifiesRequests: true,
   inspect: (options) => inspectRequestTls(options.url.sample("x"), options),
-  create: (options, context) => new HttpSink(options, context),
+  create: async (options, context) => new (await import("./send/http_sink.ts")).HttpSink(options, context),
 });

@@ -15,7 +15,6 @@ import { checkTyping, TYPING } from "../../formats/options/typing_options.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { BUCKET_OPTIONS, checkAccess, checkPrefix, inspectAccess, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
-import { PrefixReader } from "./prefix_reader.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { checkBucketLoop } from "./loop.ts";
 import { S3_LIMITS } from "./limits.ts";
@@ -128,6 +127,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
       const firstNumber = baseNumber("bytes", context.clock.wall(), from, progress);
       const intervalMs = follow ? interval : undefined;
       const bucket = new (await import("./bucket.ts")).Bucket(options, context);
+      const { PrefixReader } = await import("./prefix_reader.ts");
       const ended = new AbortController();
       context.status.setFinished(0, false);
       try {

@@ -1,17 +1,8 @@
 /** Connects a cut-over to the source and the sink of its pipeline. */
 import { ConveyorError } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import {
-  cutOver,
-  CutoverRefused,
-  findUnusedConversions,
-  type Mapping,
-  type Move,
-  type MovingPipeline,
-  type Plan,
-  prepare,
-  review,
-} from "../../databases/mod.ts";
+import { findUnusedConversions } from "../../databases/mod.ts";
+import { cutOver, CutoverRefused, type Mapping, type Move, type MovingPipeline, type Plan, prepare, review } from "../../databases/cutover.ts";
 import {
   fromStageConfig,
   type MirroredTable,

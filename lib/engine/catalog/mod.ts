@@ -46,12 +46,7 @@ export {
   validateSteps,
   whyRefused,
 } from "./validate_steps.ts";
-export {
-  type CutoverAction,
-  type CutoverOutcome,
-  type CutoverRequest,
-  runCutover,
-} from "./cutover.ts";
+export type { CutoverAction, CutoverOutcome, CutoverRequest } from "./cutover.ts";
 export { Mirrors, type TableVerdict } from "./mirrors.ts";
 export { readsQueue } from "./reads_queue.ts";
 export { findBuiltInSource, inputOf, partsVersionOf, splitVersionOf } from "./delivery_ids.ts";

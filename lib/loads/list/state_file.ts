@@ -1,7 +1,7 @@
 /** The file that says what a source of a job loads from where to where, and where its list is. */
 
 import { join } from "../../base/paths/mod.ts";
-import { z } from "zod";
+import * as z from "zod";
 import { FatalError, messageOf } from "../../base/mod.ts";
 import { saveFile } from "../../cluster/storage/mod.ts";
 import { LOAD, type Load, loadIdOf, type ResumePoint } from "../../steps/mod.ts";

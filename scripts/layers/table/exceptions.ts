@@ -13,6 +13,10 @@ export const ENTRIES: readonly string[] = [
   // Apart from their mod.ts, so that a job loads neither protobufjs nor grpc-js.
   "cluster/transport/without_peers.ts",
   "api/operations/dead_letter_ids.ts",
+  // Apart from their mod.ts, so that a job does not load what only a node runs.
+  "databases/cutover.ts",
+  "engine/catalog/cutover.ts",
+  "engine/node_services.ts",
   // The types of a node without its implementation.
   "cluster/node/api.ts",
   // The gRPC method definitions without the server, for clients.

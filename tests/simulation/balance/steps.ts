@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Millis, NO_BYTES, type Timers } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
 import { sink, source } from "../../../lib/steps/define_step.ts";

@@ -1,14 +1,12 @@
 /** Runs the real delivery of records on simulated machines. */
 import { type Clock, ConveyorError, type Millis, type Timers } from "../../../lib/base/mod.ts";
 import {
-  Balancer,
-  ClusterRecords,
-  departWorker,
   Dispatcher,
   PipelineStatsReader,
   RecordRouter,
   SourceManager,
 } from "../../../lib/engine/mod.ts";
+import { Balancer, ClusterRecords, departWorker } from "../../../lib/engine/node_services.ts";
 import type { Node } from "../../../lib/cluster/node/mod.ts";
 import { MemoryRecordStore } from "../../support/storage/memory/mod.ts";
 import type { Logger } from "../../../lib/base/telemetry/mod.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { sleep } from "../../../lib/base/wait.ts";
 import type { RecordList } from "../../../lib/model/record/mod.ts";
 import { sink } from "../../../lib/steps/define_step.ts";

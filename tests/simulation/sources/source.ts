@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Millis } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
 import { source } from "../../../lib/steps/define_step.ts";

@@ -13,7 +13,6 @@ import { templatesIn } from "./page_request.ts";
 import { POLL_OPTIONS, type PollOptions } from "./poll_options.ts";
 import { PollRun } from "./poll_run.ts";
 import { parsePollTemplate } from "./poll_template.ts";
-import { Poller } from "./poller.ts";
 import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { checkCsvOptions } from "../../../formats/options/format_options.ts";
 import {
@@ -84,6 +83,7 @@ async function poll(
     body: options.body,
   });
   if (mistake !== undefined) throw new PermanentError(`${mistake.path}: ${mistake.message}`);
+  const { Poller } = await import("./poller.ts");
   const latest = context.keep<{ run?: PollRun }>("latest run", () => ({}));
   const run = latest.run = new PollRun(options, context, read, latest.run);
   read.progress?.stayWhile?.(() => !run.isResumable);
