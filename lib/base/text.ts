@@ -26,6 +26,7 @@ const MARKS: readonly (readonly [hex: string, encoding: string])[] = [
 /** Two characters of an alphabet from Latin to Arabic in UTF-16. Byte 1 is a delimiter of CSV. */
 // deno-lint-ignore no-control-regex -- these are the high bytes of those alphabets
 const UTF16_START = /^(?:(?<little>(?:[^\0][\0\x02-\x06]){2})|(?:[\0\x02-\x06][^\0]){2})/;
+const LAST_HIGH_BYTE = 0x06;
 /** In other scripts, only the line break has a NUL. A crash leaves longer runs of NULs in a log. */
 const UTF16_FIRST_LINE = /^[^\n]*(?:\n\0(?!\0)|[^\0]\0\n)/;
 
@@ -69,7 +70,9 @@ function refuseUnmarkedUtf16(head: Uint8Array, chosen: string, { encoding }: Enc
   const isUtf16 = chosen.startsWith("utf-16");
   // The option is the way to read other text that starts with NULs.
   if (encoding !== undefined && !isUtf16) return;
-  const chars = String.fromCharCode(...head.subarray(0, HEAD_BYTES));
+  const bytes = head.subarray(0, HEAD_BYTES);
+  if (!hasHighByte(bytes)) return;
+  const chars = String.fromCharCode(...bytes);
   const start = UTF16_START.exec(chars);
   const line = start !== null || isUtf16 ? null : UTF16_FIRST_LINE.exec(chars);
   if (start === null && line === null) return;
@@ -79,4 +82,9 @@ function refuseUnmarkedUtf16(head: Uint8Array, chosen: string, { encoding }: Enc
   const likely = isLittle ? "utf-16le" : "utf-16be";
   if (likely === chosen) return;
   throw new EncodingError(`looks like ${likely.toUpperCase()} without a byte order mark`, likely);
+}
+
+/** Whether `head` has a byte that `UTF16_START` or `UTF16_FIRST_LINE` needs. Text in UTF-8 has none, and needs no string. */
+function hasHighByte(head: Uint8Array): boolean {
+  return head.includes(0) || Math.min(head[0] ?? 0, head[1] ?? 0) <= LAST_HIGH_BYTE;
 }

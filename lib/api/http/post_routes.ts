@@ -1,4 +1,3 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { SharedCalls } from "../../base/shared_calls.ts";
 import { pollUntil, waitAtMost } from "../../base/wait.ts";
@@ -117,16 +116,4 @@ export class PostRoutes {
     }
     return { status: 404, reason: `no enabled pipeline on this node takes records at ${path}` };
   }
-}
-
-export function postRequest(request: IncomingMessage, response: ServerResponse): PostRequest {
-  const headers = Object.entries(request.headers).map(([name, value]) => {
-    return [name, Array.isArray(value) ? value.join(", ") : value];
-  });
-  const query = /\?([^#]*)/.exec(request.url ?? "")?.[1] ?? "";
-  const closed = new AbortController();
-  response.once("close", () => response.writableEnded || closed.abort());
-  // The server reads the rest of a refused body.
-  const body = request.iterator({ destroyOnReturn: false });
-  return { headers: Object.fromEntries(headers), query, body, signal: closed.signal };
 }

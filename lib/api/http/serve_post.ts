@@ -7,7 +7,8 @@ import { PUSH_PERMISSION } from "../table/mod.ts";
 import { isSameOrigin, refuseHost } from "./browser_requests.ts";
 import { type HttpAccess, identifyClient, recordRefusal } from "./client_identity.ts";
 import { discardBody } from "./discard_body.ts";
-import { type NoRoute, postRequest, type PostRoute, type PostRoutes } from "./post_routes.ts";
+import { toPostRequest } from "./post_request.ts";
+import type { NoRoute, PostRoute, PostRoutes } from "./post_routes.ts";
 import { type HttpResponse, json, PLAIN_TEXT } from "./response.ts";
 
 export type PostOptions = {
@@ -30,7 +31,7 @@ export async function servePost(
   try {
     const result = "reason" in route
       ? toResponse(route)
-      : await posts.track(callRoute(route, response, options));
+      : await posts.track(callRoute(route, request, options));
     if (result.status === 503) await discardBody(request, options.admission);
     return result;
   } finally {
@@ -52,10 +53,9 @@ function toResponse({ status, reason }: NoRoute): HttpResponse {
 
 async function callRoute(
   route: PostRoute,
-  response: ServerResponse,
+  request: IncomingMessage,
   options: PostOptions,
 ): Promise<HttpResponse> {
-  const { req: request } = response;
   const refusal = await refusePost(request, route, options);
   if (refusal !== undefined) {
     route.onRefusal?.(refusal.status, String(refusal.body).trim());
@@ -73,7 +73,7 @@ async function callRoute(
     reservedBytes += bytes;
   };
   try {
-    const result = await route.handler({ ...postRequest(request, response), reserve });
+    const result = await route.handler(toPostRequest(request, reserve));
     return { type: "application/json", ...result };
   } finally {
     options.admission?.release(reservedBytes);

@@ -15,6 +15,7 @@ import { PAGE_HEADERS } from "./browser_requests.ts";
 import { hasTokenInUrl, identifyClient, isIdentified } from "./client_identity.ts";
 import { Connections } from "./connections.ts";
 import type { NodeUrls } from "./node_urls.ts";
+import { hasUnreadBody } from "./post_request.ts";
 import type { PostRoutes } from "./post_routes.ts";
 import { type HttpResponse, json, PLAIN_TEXT } from "./response.ts";
 import { Senders } from "./senders.ts";
@@ -144,14 +145,10 @@ async function handle(
     ...headers,
     ...(status === 401 && { "www-authenticate": "Bearer" }),
     // An unread body would be parsed as the connection's next request.
-    ...(hasBody(request) && !request.readableEnded && { connection: "close" }),
+    ...(hasUnreadBody(request) && { connection: "close" }),
     ...(options.stopping?.aborted && { connection: "close" }),
   });
   response.end(request.method === "HEAD" ? undefined : body);
-}
-
-function hasBody({ headers }: IncomingMessage): boolean {
-  return headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
 }
 
 /** Returns undefined if the response has been sent. */
