@@ -49,8 +49,7 @@ export class ProvisionalRuns {
     addTo(this.#bytesBySource, entry.partition, -entry.bytes);
     // Nothing else would free the memory. The records cannot be delivered again then.
     if (!entry.partition.isUnstored) return;
-    run.freezePosition();
-    run.memory = undefined;
+    run.freeMemory();
     this.#bytes -= entry.bytes;
     addTo(this.#totalBySource, entry.partition, -entry.bytes);
     entry.bytes = 0;
@@ -59,7 +58,7 @@ export class ProvisionalRuns {
   /** Frees the records of a finished run that is never stored. Its commit needs only the position. */
   onSettled(run: RecordRun): void {
     const isUnstored = this.#runs.get(run)?.partition.isUnstored === true;
-    if (isUnstored && run.finishedUntil(0, run.count) === run.count) this.onHeld(run);
+    if (isUnstored && run.isWhollyFinished) this.onHeld(run);
   }
 
   end(run: RecordRun, isAccepted: boolean): void {
@@ -70,6 +69,8 @@ export class ProvisionalRuns {
     if (!entry.isHeld) addTo(this.#bytesBySource, entry.partition, -entry.bytes);
     addTo(this.#totalBySource, entry.partition, -entry.bytes);
     run.provisional = undefined;
+    // The log drops its removed runs only now and then, and so does the map above.
+    if (run.memory !== undefined && run.isWhollyFinished) run.freeMemory();
     this.onEnded(run, isAccepted);
   }
 }

@@ -187,6 +187,12 @@ export class RecordRun {
     return bytes;
   }
 
+  /** Drops the records, which cannot be delivered again unless they are stored. */
+  freeMemory(): void {
+    this.freezePosition();
+    this.memory = undefined;
+  }
+
   markStored(positions: readonly number[], now: Millis): void {
     this.storedAt = now;
     const [first = 0] = positions;
@@ -301,6 +307,10 @@ export class RecordRun {
   /** Whether no pipeline has the record waiting. */
   isFinished(index: number): boolean {
     return this.#findUnfinished(index, index + 1) > index;
+  }
+
+  get isWhollyFinished(): boolean {
+    return this.finishedUntil(0, this.count) === this.count;
   }
 
   /** Index of the first unfinished record from `from` on; `to` if there is none before. */
