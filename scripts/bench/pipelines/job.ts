@@ -130,8 +130,16 @@ export function ifBento(run: () => Promise<Run>): [string, () => Promise<Run>][]
 
 /** Returns Bento's input for the lines of a file, in batches. */
 export function readLinesInBento(path: string): object {
-  const lines = { file: { paths: [path], scanner: { lines: {} } } };
+  const lines = { file: { paths: [path], scanner: { lines: { max_buffer_size: 2 ** 20 } } } };
   return { broker: { inputs: [lines], batching: { count: 1_000, period: "100ms" } } };
+}
+
+/** Writes Bento's configuration into `dir`, and returns the command that runs it. */
+export async function writeBentoCommand(dir: string, config: object): Promise<string[]> {
+  const path = join(dir, "bento.yaml");
+  const quiet = { http: { enabled: false }, logger: { level: "ERROR" } };
+  await Deno.writeTextFile(path, JSON.stringify({ ...quiet, ...config }));
+  return ["bento", "-c", path];
 }
 
 export async function runBento(
@@ -139,11 +147,8 @@ export async function runBento(
   config: object,
   isDone?: () => Promise<boolean>,
 ): Promise<Run> {
-  const path = join(dir, "bento.yaml");
-  const quiet = { http: { enabled: false }, logger: { level: "ERROR" } };
-  await Deno.writeTextFile(path, JSON.stringify({ ...quiet, ...config }));
   // Bento retries forever, and logs the cause to standard output.
-  return await runCommand(["bento", "-c", path], isDone, "inherit");
+  return await runCommand(await writeBentoCommand(dir, config), isDone, "inherit");
 }
 
 export function expectCount(program: string, found: number, expected: number): void {
