@@ -6,6 +6,7 @@ import {
   copyPlain,
   endInNotation,
   type LineInput,
+  NULL_CELL,
   type RowForm,
 } from "../../model/record/mod.ts";
 import type { PlainColumn } from "./typing.ts";
@@ -36,8 +37,14 @@ export class CsvCells implements CellReader {
       while (at < end && bytes[at] !== stop) at = copyPlain(input, at + 1, rows, at + 1 + shift);
       const column = columns[i] as PlainColumn;
       if (at === first) rows.addJson(isQuoted ? column.quotedEmpty : column.empty);
-      else if (!endInNotation(rows, at + shift, isMarked, column.notation)) {
-        rows.addJson(column.toJson(input.textOf(first, at)));
+      else {
+        const match = column.nullWords?.match(bytes, first, at) ?? "other";
+        if (match === "word") rows.endCell(NULL_CELL, rows.size);
+        else if (
+          match === "unknown" || !endInNotation(rows, at + shift, isMarked, column.notation)
+        ) {
+          rows.addJson(column.toJson(input.textOf(first, at)));
+        }
       }
       at += isQuoted ? 2 : 1;
     }

@@ -22,6 +22,7 @@ import {
 import { familyOf } from "../../steps/plan/families.ts";
 import { quote } from "../file_text.ts";
 import { isNullWord, type Verdict } from "./column_survey.ts";
+import { NullWords } from "./null_words.ts";
 import { NumberReading } from "./number_reading.ts";
 import { NO_MATCH, type Reading, toBoolean, withWords } from "./reading.ts";
 import type { Cell, KnownCell, PlainColumn, TypingOptions } from "./typing.ts";
@@ -132,6 +133,7 @@ export class TypedColumn implements ColumnConverter {
   #toPlain(found: Reading | undefined): PlainColumn {
     const { type, options: { nulls = [], detectTypes } } = this;
     const words = new Set(nulls);
+    const nullWords = words.size === 0 ? undefined : new NullWords(nulls);
     if (type.kind === "string") {
       const quotedEmpty = words.has("") ? "null" : '""';
       return {
@@ -139,7 +141,8 @@ export class TypedColumn implements ColumnConverter {
         toJson: words.size === 0
           ? (text) => `"${text}"`
           : (text) => words.has(text) || words.has(text.trim()) ? "null" : `"${text}"`,
-        notation: words.size === 0 ? "string" : "other",
+        notation: "string",
+        nullWords,
         empty: detectTypes ? "null" : quotedEmpty,
         quotedEmpty,
       };
@@ -156,7 +159,8 @@ export class TypedColumn implements ColumnConverter {
       toJson: words.size === 0
         ? plainToJson
         : (text) => words.has(text) ? "null" : plainToJson(text),
-      notation: words.size === 0 ? notation : "other",
+      notation,
+      nullWords,
       empty: "null",
       quotedEmpty: "null",
     };

@@ -2,6 +2,7 @@
 import type { CellNotation, Layout, Shape } from "../../model/record/mod.ts";
 import type { Family } from "../../steps/plan/facts.ts";
 import type { LinePattern } from "./pattern_chain.ts";
+import type { NullWords } from "./null_words.ts";
 import type { DecimalMark } from "./number_reading.ts";
 import type { ToJson } from "./reading.ts";
 import type { DateOrder } from "./time_reading.ts";
@@ -76,8 +77,9 @@ export type PlainColumn = {
   readonly pattern: string | undefined;
   /** Gets no empty text. */
   readonly toJson: ToJson;
-  /** What `toJson` does with usual texts. */
+  /** What `toJson` does with usual texts other than `nullWords`. */
   readonly notation: CellNotation;
+  readonly nullWords?: NullWords | undefined;
   /** The JSON of an empty cell, without and with quotes. */
   readonly empty: string;
   readonly quotedEmpty: string;
