@@ -97,14 +97,14 @@ export function toLineBatch(lines: RowLines, origin: LineOrigin): SourceBatch {
     return keys.subarray(keyEnds[index % PAGE_ROWS], keyEnds[index % PAGE_ROWS + 1]);
   };
   const details = { metadata };
-  const bulk = { shape: format.shape, addedBytes: format.punctuationChars, payloadAt };
+  const bulk = { shape: format.shape, addedBytesAt: () => format.punctuationChars, payloadAt };
   return new SourceBatch({
     payloads: { content, ranges, textRanges, areLines: true, bulk, cells: format.cells },
     base,
     numbers,
     failed: new Set(),
     // A source reads as far ahead as it would with JSON.
-    detailBytes: count * bulk.addedBytes,
+    detailBytes: count * format.punctuationChars,
     detailsAt: hasKeys ? (index) => ({ metadata, key: keyAt(index) }) : () => details,
     positionAt: (index) => positionAfter(tupleAt(lines, index)),
     shapeAt: (index) => format.hasLiterals ? pageOf(index).shapes[index % PAGE_ROWS] : format.shape,

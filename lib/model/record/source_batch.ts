@@ -4,7 +4,7 @@ import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { decodeString } from "../../base/protobuf/mod.ts";
 import { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
 import { addCells } from "./cells/batch_cells.ts";
-import type { CellReader } from "./cells/cell_reader.ts";
+import type { CellReader, CellStore } from "./cells/cell_reader.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
 import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
@@ -42,12 +42,12 @@ export type SourceDetails = {
   readonly error?: string | undefined;
 };
 
-/** Describes ranges that are the rows of a table, as lines of PostgreSQL's `COPY`. */
+/** Describes ranges that are the rows of a table: lines of PostgreSQL's `COPY`, or stored cells. */
 export type BulkRows = {
-  /** Of the table. */
-  readonly shape: Shape;
-  /** About how much larger a payload is than its line. */
-  readonly addedBytes: number;
+  /** Of the table, if they are lines. */
+  readonly shape?: Shape;
+  /** About how much larger a payload is than its range. */
+  readonly addedBytesAt: (index: number) => number;
   readonly payloadAt: (index: number) => string;
 };
 
@@ -67,7 +67,7 @@ export type Payloads = {
   readonly toRow?: ((text: string) => TextRow) | undefined;
   readonly bulk?: BulkRows | undefined;
   /** Set if the source knows its columns. The payloads in `others` must then be valid JSON, or dead letters. */
-  readonly cells?: CellReader | undefined;
+  readonly cells?: CellReader | CellStore | undefined;
   /** Payloads that replace their range, by index. */
   readonly others?: ReadonlyMap<number, Uint8Array> | undefined;
 };
@@ -142,13 +142,15 @@ export class SourceBatch implements Iterable<SourceRecord> {
   sizeAt(index: number): number {
     const { ranges, others, bulk } = this.parts.payloads;
     return others?.get(index)?.length ??
-      (ranges[2 * index + 1] as number) - (ranges[2 * index] as number) + (bulk?.addedBytes ?? 0);
+      (ranges[2 * index + 1] as number) - (ranges[2 * index] as number) +
+        (bulk?.addedBytesAt(index) ?? 0);
   }
 
   /** Whether `textAt` cannot fail. */
   hasTextAt(index: number): boolean {
-    const { content, isUtf8 = false, toRow, others } = this.parts.payloads;
-    return (typeof content === "string" || isUtf8 || toRow !== undefined) && !others?.has(index);
+    const { content, isUtf8 = false, toRow, bulk, others } = this.parts.payloads;
+    return (typeof content === "string" || isUtf8 || (toRow ?? bulk) !== undefined) &&
+      !others?.has(index);
   }
 
   /** Undefined unless the source has read the record as fields. */

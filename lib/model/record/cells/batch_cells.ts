@@ -1,5 +1,5 @@
 /** Reads the rows of a batch as cells. */
-import { type CellReader, LineInput } from "./cell_reader.ts";
+import { type CellReader, type CellStore, LineInput } from "./cell_reader.ts";
 import type { CellRows } from "./cell_rows.ts";
 import { JsonCells } from "./json_cells.ts";
 
@@ -11,7 +11,7 @@ export type LineRanges = {
 };
 
 type Payloads = LineRanges & {
-  readonly cells?: CellReader | undefined;
+  readonly cells?: CellReader | CellStore | undefined;
   readonly others?: ReadonlyMap<number, Uint8Array> | undefined;
 };
 
@@ -23,6 +23,10 @@ const INPUT = new LineInput();
 export function addCells(payloads: Payloads, from: number, to: number, rows: CellRows): number {
   const { cells: reader, others } = payloads;
   if (reader === undefined || !rows.admit(reader.form)) return 0;
+  if ("addRows" in reader) {
+    reader.addRows(from, to, rows);
+    return to - from;
+  }
   const before = rows.rowCount;
   const ofJson = others && new JsonCells(reader.form);
   for (let index = from; index < to;) {

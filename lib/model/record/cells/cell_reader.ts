@@ -19,6 +19,13 @@ export interface CellReader {
   addRow(input: LineInput, start: number, end: number, rows: CellRows): boolean;
 }
 
+/** The rows of a source that has made their cells already. */
+export interface CellStore {
+  readonly form: RowForm;
+  /** Adds the rows from `from` up to and excluding `to`. */
+  addRows(from: number, to: number, rows: CellRows): void;
+}
+
 /** Lines that are being read. */
 export class LineInput extends ByteOutput {
   /** The same text, if it is ASCII. */
