@@ -1,8 +1,15 @@
 /** Holds the payloads that are made of cells against those that the converters of each database make. */
 import assert from "node:assert/strict";
 import { NO_BYTES } from "../base/mod.ts";
-import { CellRows, type Field, JsonCells, LineInput, measureJson } from "../model/record/mod.ts";
-import { linesOf, RecentPages, toLineBatch } from "../databases/changes/line_batch.ts";
+import {
+  CellRows,
+  type Field,
+  JsonCells,
+  LineInput,
+  measureJson,
+  RecentPages,
+} from "../model/record/mod.ts";
+import { linesOf, toLineBatch } from "../databases/changes/line_batch.ts";
 import { RowFormat, type ToJson } from "../databases/changes/row_format.ts";
 import { converterOf as mysqlConverter } from "./mysql/columns/read_values.ts";
 import { parseType } from "./mysql/columns/types.ts";

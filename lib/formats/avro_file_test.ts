@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { deflateRawSync } from "node:zlib";
 import { ByteWriter } from "./schemas/bytes.ts";
 import { openAvro } from "./avro_file.ts";
+import { jsonOfRows } from "./block_reader.ts";
 import { fileOf } from "./input.ts";
 
 const SYNC = Buffer.from("0123456789abcdef");
@@ -27,7 +28,7 @@ function container(blocks: number[][], codec = "null"): Buffer {
 async function rowsOf(bytes: Buffer, from = 0): Promise<string> {
   const iterator = (await openAvro(fileOf(bytes))).blocksFrom(from);
   const blocks = await Array.fromAsync({ [Symbol.asyncIterator]: () => iterator });
-  return blocks.map((it) => "rows" in it ? it.rows.join() : `${it.lostRows} lost`).join();
+  return blocks.map((it) => "rows" in it ? jsonOfRows(it.rows).join() : `${it.lostRows} lost`).join();
 }
 
 Deno.test("an Avro file is read from any row", async () => {

@@ -7,6 +7,7 @@ import { withFolder } from "../steps/fixtures_test.ts";
 import { avroCodec } from "./schemas/avro.ts";
 import { ByteWriter } from "./schemas/bytes.ts";
 import { openAvro } from "./avro_file.ts";
+import { jsonOfRows } from "./block_reader.ts";
 import { fileOf } from "./input.ts";
 
 const logical = (type: string, logicalType: string, more = {}) => ({ type, logicalType, ...more });
@@ -99,7 +100,7 @@ testWithLakeTools(
         const read = async (bytes: Buffer) => {
           const iterator = (await openAvro(fileOf(bytes))).blocksFrom(0);
           const blocks = await Array.fromAsync({ [Symbol.asyncIterator]: () => iterator });
-          return blocks.flatMap((it) => "rows" in it ? it.rows : it.error);
+          return blocks.flatMap((it) => "rows" in it ? jsonOfRows(it.rows) : it.error);
         };
         assert.deepEqual(await read(bytes), expected, codec);
         if (codec === "null") continue;

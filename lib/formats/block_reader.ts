@@ -4,28 +4,34 @@ import { MEMORY_LIMITS, NO_BYTES } from "../base/mod.ts";
 import {
   cachedByShape,
   JsonCells,
+  RecentPages,
+  type RowForm,
   type Shape,
   SourceBatch,
   type SourceRecords,
+  StoredCells,
 } from "../model/record/mod.ts";
 import type { ReadMemory } from "../steps/step.ts";
 import { FileRecords, LARGE_BYTES } from "./file_records.ts";
 import type { FileOrigin, FileRecord, Mark, ReadableFile, RecordReader, Records } from "./input.ts";
 
+type RowDetails = {
+  /** By index: why a row is a dead letter. */
+  readonly errors?: ReadonlyMap<number, string> | undefined;
+  readonly shape?: Shape | undefined;
+  /** The metadata `table`. */
+  readonly table?: string | undefined;
+  /** The number of each row in its sheet; by default that in the file. */
+  readonly lines?: readonly number[] | undefined;
+};
+
+type RowBlock = RowDetails & {
+  /** Cells, or JSON on one line each; at least one, and about as many as a source pushes at once. */
+  readonly rows: StoredCells | readonly string[];
+};
+
 export type Block =
-  | {
-    /** JSON on one line each; at least one, and about as many as a source pushes at once. */
-    readonly rows: readonly string[];
-    /** The rows, each followed by a line break, if they are cut from one text. */
-    readonly text?: string | undefined;
-    /** By index: why a row is a dead letter. */
-    readonly errors?: ReadonlyMap<number, string> | undefined;
-    readonly shape?: Shape | undefined;
-    /** The metadata `table`. */
-    readonly table?: string | undefined;
-    /** The number of each row in its sheet; by default that in the file. */
-    readonly lines?: readonly number[] | undefined;
-  }
+  | RowBlock
   /** Rows that cannot be read; at least one. They become one dead letter. */
   | { readonly lostRows: number; readonly error: string };
 
@@ -46,6 +52,7 @@ export class BlockReader implements RecordReader {
   readonly isCompressed = true;
   readonly isPlain = false;
   readonly detected = "";
+  readonly #recent = new RecentPages();
   #row = 0;
   #hasEnded = false;
   #blocks: AsyncIterator<Block> | undefined;
@@ -101,7 +108,7 @@ export class BlockReader implements RecordReader {
     if (block === undefined) return FileRecords.NONE;
     if ("rows" in block) {
       this.#row += block.rows.length;
-      return new BlockRecords(block, from, this.file.checksum);
+      return new BlockRecords(block, from, this.file.checksum, this.#recent);
     }
     this.#row += block.lostRows;
     const payload = Buffer.from(`{"firstRow":${from + 1},"lastRow":${this.#row}}`);
@@ -136,9 +143,10 @@ class BlockRecords implements Records {
   readonly hasErrors: boolean;
 
   constructor(
-    private readonly block: Extract<Block, { rows: unknown }>,
+    private readonly block: RowBlock,
     private readonly from: number,
     private readonly checksum: number,
+    private readonly recent: RecentPages,
   ) {
     this.length = block.rows.length;
     this.hasErrors = Boolean(block.errors?.size);
@@ -150,40 +158,49 @@ class BlockRecords implements Records {
 
   *[Symbol.iterator](): Generator<FileRecord> {
     const { block: { rows, errors, lines }, from } = this;
-    for (const [i, row] of rows.entries()) {
+    for (const [i, row] of jsonOfRows(rows).entries()) {
       yield { payload: Buffer.from(row), error: errors?.get(i), line: lines?.[i] ?? from + i + 1 };
     }
   }
 
   toSourceRecords(origin: FileOrigin): SourceRecords {
-    const { block: { rows, text, ...details }, from, checksum } = this;
+    const { block: { rows, ...details }, from, checksum } = this;
     const { errors, shape } = details;
-    const payloads = payloadsOf(rows, text);
+    const form = shape && formOf(shape);
+    const payloads = rows instanceof StoredCells ? rows.toPayloads(form, this.recent) : {
+      ...payloadsOf(rows),
+      areLines: !errors?.size,
+      cells: form && new JsonCells(form),
+    };
+    const addedBytes = rows instanceof StoredCells ? rows.addedBytes : 0;
     const numbers = new Float64Array(rows.length);
     for (let i = 0; i < rows.length; i++) numbers[i] = i + 1;
     const batch = new SourceBatch({
-      payloads: { ...payloads, areLines: !errors?.size, cells: shape && cellsOf(shape) },
+      payloads,
       base: origin.base + BigInt(from),
       numbers,
       failed: new Set(errors?.keys()),
-      detailBytes: 0,
+      // A source reads as far ahead as it would with JSON.
+      detailBytes: addedBytes,
       ...describeRows(origin, { ...details, from, checksum }),
     });
-    return (payloads.ranges.at(-1) as number) >= LARGE_BYTES ? [...batch] : batch;
+    return (payloads.ranges.at(-1) as number) + addedBytes >= LARGE_BYTES ? [...batch] : batch;
   }
 }
 
-const cellsOf = cachedByShape((shape) => {
+const formOf = cachedByShape((shape): RowForm | undefined => {
   const names = shape.fields.map(({ name }) => name);
   const areDistinct = names.length > 0 && new Set(names).size === names.length;
-  return areDistinct ? new JsonCells({ names, shape }) : undefined;
+  return areDistinct ? { names, shape } : undefined;
 });
 
+export function jsonOfRows(rows: RowBlock["rows"]): readonly string[] {
+  return rows instanceof StoredCells ? rows.toJson() : rows;
+}
+
 /** No row has a line break. */
-export function payloadsOf(
-  rows: readonly string[],
-  text = `${rows.join("\n")}\n`,
-): SourceBatch["parts"]["payloads"] {
+export function payloadsOf(rows: readonly string[]): SourceBatch["parts"]["payloads"] {
+  const text = `${rows.join("\n")}\n`;
   const textRanges = rangesOf(rows.length, (at, i) => at + (rows[i] as string).length);
   if (Buffer.byteLength(text) === text.length) return { content: text, ranges: textRanges };
   const bytes = new TextEncoder().encode(text);
@@ -204,12 +221,10 @@ function rangesOf(count: number, endOf: (start: number, index: number) => number
 /** Outside `toSourceRecords`, where the closures would keep the rows. */
 function describeRows(
   { name, metadata: common = [["file", name]], positionAt }: FileOrigin,
-  { from, checksum, errors, shape, table, lines }:
-    & Omit<Extract<Block, { rows: unknown }>, "rows">
-    & {
-      readonly from: number;
-      readonly checksum: number;
-    },
+  { from, checksum, errors, shape, table, lines }: RowDetails & {
+    readonly from: number;
+    readonly checksum: number;
+  },
 ): Pick<SourceBatch["parts"], "detailsAt" | "positionAt" | "shapeAt"> {
   return {
     detailsAt(index) {

@@ -1,14 +1,17 @@
 /** The rows of a database as lines. They become cells or JSON only if something asks for that. */
 import { Buffer } from "node:buffer";
-import { DELIVERY_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
+import { STEP_LIMITS } from "../../base/mod.ts";
 import {
   addLines,
   CellRows,
   type FieldType,
-  measureJson,
+  type JsonPage,
+  JsonPages,
+  PAGE_ROWS,
+  type RecentPages,
   type Shape,
   SourceBatch,
-  toJsonLines,
+  toJsonPage,
 } from "../../model/record/mod.ts";
 import type { RowLines, ScannedRows, Tuple } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
@@ -17,38 +20,12 @@ import { decodeLine, encodeLines } from "./row_lines.ts";
 /** How many times as long as its line a payload can be: with escapes, and with the names in composite values. */
 const MAX_GROWTH = { flat: 8, nested: 128 } as const;
 
-/** Lines become JSON a page at a time, so that a look at one record costs little. */
-const PAGE_ROWS = 32;
-const KEPT_CHARS = 1.25 * DELIVERY_LIMITS.batchBytes;
-const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
-
-/** A sink reads a record several times. A string for each would cost the collector more. */
-type Page = {
-  readonly payloads: string;
+type Page = JsonPage & {
   readonly keys: Uint8Array;
-  /** After a 0, the end of each row; that of a payload is after its LF. */
-  readonly payloadEnds: readonly number[];
+  /** After a 0, the end of each key. */
   readonly keyEnds: readonly number[];
   readonly shapes: readonly Shape[];
 };
-
-type Pages = (Page | undefined)[];
-
-/** Keeps the pages of about one call. Their batches stay until they are committed, which is much longer. */
-export class RecentPages {
-  readonly #places: { readonly pages: Pages; readonly at: number }[] = [];
-  #chars = 0;
-
-  keep(page: Page, pages: Pages, at: number): Page {
-    for (let oldest; this.#chars > KEPT_CHARS && (oldest = this.#places.shift());) {
-      this.#chars -= oldest.pages[oldest.at]?.payloads.length ?? 0;
-      oldest.pages[oldest.at] = undefined;
-    }
-    this.#places.push({ pages, at });
-    this.#chars += page.payloads.length;
-    return pages[at] = page;
-  }
-}
 
 export type LineOrigin = {
   readonly format: RowFormat;
@@ -81,23 +58,17 @@ export function toLineBatch(lines: RowLines, origin: LineOrigin): SourceBatch {
   const count = ranges.length / 2;
   const numbers = new Float64Array(count);
   for (let i = 0; i < count; i++) numbers[i] = i + 1;
-  const pages = new Array<Page | undefined>(Math.ceil(count / PAGE_ROWS));
-  const pageOf = (index: number): Page => {
-    const first = index - index % PAGE_ROWS;
-    const end = Math.min(count, first + PAGE_ROWS);
-    const at = first / PAGE_ROWS;
-    return pages[at] ?? recent.keep(toPage(lines, first, end, origin), pages, at);
-  };
-  const payloadAt = (index: number): string => {
-    const { payloads, payloadEnds } = pageOf(index);
-    return payloads.slice(payloadEnds[index % PAGE_ROWS], payloadEnds[index % PAGE_ROWS + 1]! - 1);
-  };
+  const pages = new JsonPages(count, recent, (first, end) => toPage(lines, first, end, origin));
   const keyAt = (index: number): Uint8Array => {
-    const { keys, keyEnds } = pageOf(index);
+    const { keys, keyEnds } = pages.pageOf(index);
     return keys.subarray(keyEnds[index % PAGE_ROWS], keyEnds[index % PAGE_ROWS + 1]);
   };
   const details = { metadata };
-  const bulk = { shape: format.shape, addedBytesAt: () => format.punctuationChars, payloadAt };
+  const bulk = {
+    shape: format.shape,
+    addedBytesAt: () => format.punctuationChars,
+    payloadAt: (index: number) => pages.payloadAt(index),
+  };
   return new SourceBatch({
     payloads: { content, ranges, textRanges, areLines: true, bulk, cells: format.cells },
     base,
@@ -107,7 +78,8 @@ export function toLineBatch(lines: RowLines, origin: LineOrigin): SourceBatch {
     detailBytes: count * format.punctuationChars,
     detailsAt: hasKeys ? (index) => ({ metadata, key: keyAt(index) }) : () => details,
     positionAt: (index) => positionAfter(tupleAt(lines, index)),
-    shapeAt: (index) => format.hasLiterals ? pageOf(index).shapes[index % PAGE_ROWS] : format.shape,
+    shapeAt: (index) =>
+      format.hasLiterals ? pages.pageOf(index).shapes[index % PAGE_ROWS] : format.shape,
   });
 }
 
@@ -128,20 +100,12 @@ function toPage(lines: RowLines, first: number, end: number, origin: LineOrigin)
   const keyText = keys.join("");
   const { buffer, byteOffset, length } = Buffer.from(keyText);
   return {
-    ...toPayloads(rows),
+    ...toJsonPage(rows),
     // Views of a Node Buffer are several times slower.
     keys: new Uint8Array(buffer, byteOffset, length),
     keyEnds: endsOf(keys, (it) => length === keyText.length ? it.length : Buffer.byteLength(it)),
     shapes,
   };
-}
-
-function toPayloads(rows: CellRows): Pick<Page, "payloads" | "payloadEnds"> {
-  const payloadEnds = [0];
-  const { written } = toJsonLines(rows, payloadEnds);
-  const payloads = DECODER.decode(written);
-  if (payloads.length === written.length) return { payloads, payloadEnds };
-  return { payloads, payloadEnds: endsOf([...measureJson(rows)], (length) => length + 1) };
 }
 
 function endsOf<T>(items: readonly T[], sizeOf: (item: T) => number): number[] {

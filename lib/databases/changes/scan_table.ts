@@ -1,5 +1,6 @@
 /** Reads the existing rows of a table. */
-import { linesOf, RecentPages, toLineBatch, tupleAt } from "./line_batch.ts";
+import { RecentPages } from "../../model/record/mod.ts";
+import { linesOf, toLineBatch, tupleAt } from "./line_batch.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import {

@@ -1,9 +1,9 @@
 /** Reads the rows of a table as records. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
-import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
+import { RecentPages, type SourceRecord, type SourceRecords } from "../../model/record/mod.ts";
 import type { InputTable } from "../../steps/step.ts";
-import { type LineOrigin, linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
+import { type LineOrigin, linesOf, toLineBatch } from "../changes/line_batch.ts";
 import type { ScannedRows, Tuple } from "../changes/ports.ts";
 import { metadataOfTable } from "../changes/selection.ts";
 import type { Cursor } from "./cursor.ts";

@@ -39,7 +39,7 @@ async function oneFile(
   const { value: { rows, shape } } = await (await openParquet(file)).blocksFrom(0).next();
   const status = new StageNotices(systemClock);
   notices.report(status);
-  const values = rows.map((row: string) => row.slice('{"v":'.length, -1)).join(" ");
+  const values = jsonOfRows(rows).map((row) => row.slice('{"v":'.length, -1)).join(" ");
   return [typeName(shape.fields[0].type), values, ...errors, ...status.warnings];
 }
 

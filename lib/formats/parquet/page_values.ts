@@ -1,8 +1,9 @@
 /** The levels and values of a data page. */
+import { isUtf8 } from "node:buffer";
 import type { SchemaElement } from "hyparquet";
 import { readDataPage } from "hyparquet/src/datapage.js";
 import { readPlain } from "hyparquet/src/plain.js";
-import type { JsonBytes } from "../schemas/json_bytes.ts";
+import type { ByteOutput } from "../../model/record/mod.ts";
 import type { PageHeader } from "./page_header.ts";
 import type { WriteUsual } from "./usual_values.ts";
 import type { ToJson } from "./values.ts";
@@ -31,6 +32,8 @@ export type PageValues = {
 
 const NO_LEVELS = new Uint16Array();
 const LENGTH_BYTES = 4;
+/** Four bytes of ASCII have none of these. */
+const HIGH_BITS = 0x80808080 | 0;
 
 export function decodePage(
   bytes: Uint8Array,
@@ -114,10 +117,30 @@ export class ByteArrays {
     return this.bytes.subarray(this.#startOf(index), this.#starts[index + 1]);
   }
 
-  /** As `tryString` of the output. */
-  tryToWrite(index: number, output: JsonBytes): boolean {
-    return index < this.length &&
-      output.tryString(this.view, this.#startOf(index), this.#starts[index + 1] as number);
+  /** Adds the bytes of a value. Returns false, and adds nothing, if there is none or it is not UTF-8. */
+  addUtf8(index: number, output: ByteOutput): boolean {
+    if (!(index < this.length)) return false;
+    const { view: from } = this;
+    const start = this.#startOf(index);
+    const end = this.#starts[index + 1] as number;
+    output.reserve(end - start);
+    const { view: to } = output;
+    const shift = output.size - start;
+    let bits = 0;
+    let at = start;
+    for (; at + 4 <= end; at += 4) {
+      const word = from.getInt32(at, true);
+      to.setInt32(at + shift, word, true);
+      bits |= word;
+    }
+    for (; at < end; at++) {
+      const byte = from.getUint8(at);
+      to.setUint8(at + shift, byte);
+      bits |= byte;
+    }
+    if ((bits & HIGH_BITS) !== 0 && !isUtf8(this.bytes.subarray(start, end))) return false;
+    output.size = end + shift;
+    return true;
   }
 
   #startOf(index: number): number {
@@ -159,22 +182,39 @@ function readRuns<T extends Uint16Array | Uint32Array>(
       for (let shift = 0; shift < width; shift += 8) value |= next() << shift;
       values.fill(value, i, i = end);
     }
-    let byte = 0;
-    let left = 0;
-    for (; i < end; i++) {
-      let value = 0;
-      for (let filled = 0; filled < width;) {
-        if (left === 0) {
-          byte = next();
-          left = 8;
-        }
-        const count = Math.min(left, width - filled);
-        value |= (byte >> 8 - left & (1 << count) - 1) << filled;
-        filled += count;
-        left -= count;
-      }
-      values[i] = value;
-    }
+    if (i === end) continue;
+    const byteCount = Math.ceil((end - i) * width / 8);
+    if (at + byteCount > limit) throw new Error("its runs end early");
+    unpackBits(bytes, at, width, values, i, i = end);
+    at += byteCount;
   }
   return values;
+}
+
+/** Sets the values from `from` up to and excluding `to`. Each has `width` bits, the lowest first. */
+function unpackBits(
+  bytes: Uint8Array,
+  start: number,
+  width: number,
+  values: Uint16Array | Uint32Array,
+  from: number,
+  to: number,
+): void {
+  const mask = -1 >>> 32 - width;
+  let at = start;
+  // The bits of the last byte that no value has taken yet.
+  let rest = 0;
+  let restCount = 0;
+  for (let i = from; i < to; i++) {
+    let value = rest;
+    let count = restCount;
+    let byte = rest << 8 - restCount;
+    for (; count < width; count += 8) {
+      byte = bytes[at++] as number;
+      value |= byte << count;
+    }
+    values[i] = value & mask;
+    restCount = count - width;
+    rest = byte >> 8 - restCount;
+  }
 }

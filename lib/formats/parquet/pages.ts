@@ -4,25 +4,25 @@ import type { Compressors } from "hyparquet";
 import { decompressPage } from "hyparquet/src/datapage.js";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Chunk } from "./footer.ts";
-import type { JsonBytes } from "../schemas/json_bytes.ts";
+import { failDamaged, GroupError } from "./group_error.ts";
+import { DictionaryCells, PageCells } from "./page_cells.ts";
 import { type PageHeader, readPageHeader } from "./page_header.ts";
-import { ByteArrays, type Column, decodePage, plainValues, type Values } from "./page_values.ts";
+import { type Column, decodePage, plainValues } from "./page_values.ts";
 import { ThriftReader } from "./thrift.ts";
 
-/** A row group cannot be read. */
-export class GroupError extends Error {}
-
-export type Page = {
-  /** Of values, nulls and empty lists. */
-  readonly count: number;
-  /** Empty if every level is 0. */
-  readonly definitions: Uint16Array;
-  readonly repetitions: Uint16Array;
-  /** Nulls have none. */
-  readonly values: JsonValues;
-  /** Set if `values` is a dictionary. */
-  readonly indexes: Uint32Array | undefined;
-};
+export type Page =
+  & {
+    /** Of values, nulls and empty lists. */
+    readonly count: number;
+    /** Empty if every level is 0. */
+    readonly definitions: Uint16Array;
+    readonly repetitions: Uint16Array;
+  }
+  & (
+    /** Nulls have no value and no index. */
+    | { readonly values: PageCells; readonly indexes: undefined }
+    | { readonly values: DictionaryCells; readonly indexes: Uint32Array }
+  );
 
 /** What the columns of a row group share. */
 export type GroupSource = {
@@ -60,7 +60,7 @@ export class ChunkPages {
   /** Bytes from `#at` on that `next` has lacked. */
   #neededBytes = 0;
   #header: PageHeader | undefined;
-  #dictionary: JsonValues | undefined;
+  #dictionary: DictionaryCells | undefined;
   #pageBytes = 0;
 
   /** `bytes`: those of the file from `bytesAt` on that are in memory. */
@@ -136,7 +136,7 @@ export class ChunkPages {
     try {
       if (kind === "dictionary") {
         const values = plainValues(unpack(bytes, header.fullSize), column, count);
-        this.#dictionary = new JsonValues(values, column, true);
+        this.#dictionary = new DictionaryCells(values, column);
       }
       if (kind === "dictionary" || kind === "other" || count === 0) return undefined;
       const { definitions, repetitions, values, indexes } = decodePage(
@@ -145,9 +145,11 @@ export class ChunkPages {
         column,
         unpack,
       );
-      const dictionary = indexes && this.#dictionary;
-      const own = dictionary ?? new JsonValues(values, column, indexes !== undefined);
-      return { count, definitions, repetitions, values: own, indexes };
+      if (indexes === undefined) {
+        return { count, definitions, repetitions, values: new PageCells(values, column), indexes };
+      }
+      const dictionary = this.#dictionary ?? new DictionaryCells([], column);
+      return { count, definitions, repetitions, values: dictionary, indexes };
     } catch (error) {
       // The library throws all kinds of errors for damaged input.
       throw new GroupError(`a page cannot be decoded (${(error as Error).message})`);
@@ -157,44 +159,6 @@ export class ChunkPages {
 
 function isPossible({ size, fullSize, count }: PageHeader, restBytes: number): boolean {
   return size >= 0 && size <= restBytes && fullSize >= 0 && count >= 0;
-}
-
-/** The values of a page or a dictionary. */
-export class JsonValues {
-  /** Set if they are strings that can be copied. */
-  readonly #strings: ByteArrays | undefined;
-  /** Of a dictionary. */
-  #texts: (string | undefined)[] | undefined;
-
-  constructor(
-    private readonly values: Values,
-    private readonly column: Column,
-    private readonly isDictionary: boolean,
-  ) {
-    this.#strings = column.isString && values instanceof ByteArrays ? values : undefined;
-  }
-
-  /** Throws GroupError or RecordError, and then adds nothing. */
-  write(index: number, output: JsonBytes): void {
-    if (this.#strings?.tryToWrite(index, output)) return;
-    if (!this.isDictionary) {
-      const { values, column } = this;
-      if (!(values instanceof ByteArrays) && column.writeUsual?.(values[index], output)) return;
-      return output.text(this.#textAt(index, "it lacks values"));
-    }
-    const texts = this.#texts ??= new Array(this.values.length);
-    output.text(texts[index] ??= this.#textAt(index, "an index is not in its dictionary"));
-  }
-
-  #textAt(index: number, problem: string): string {
-    const { values } = this;
-    const value = values instanceof ByteArrays ? values.at(index) : values[index];
-    return this.column.toJson(value ?? failDamaged(problem));
-  }
-}
-
-function failDamaged(cause: string): never {
-  throw new GroupError(`a page is damaged: ${cause}`);
 }
 
 /** Counts the pages of a row group that are in memory together. */

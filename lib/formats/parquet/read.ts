@@ -11,8 +11,9 @@ import { ContentError, FileError } from "../file_text.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import { type Footer, parseFooter, type RowGroup } from "./footer.ts";
-import { JsonBytes } from "../schemas/json_bytes.ts";
-import { ChunkPages, GroupError, loadCompressors, pageBudget, plain } from "./pages.ts";
+import { GroupError } from "./group_error.ts";
+import { OpenBlock } from "./open_block.ts";
+import { ChunkPages, loadCompressors, pageBudget, plain } from "./pages.ts";
 import { RowReader } from "./rows.ts";
 
 const MIB = 1024 ** 2;
@@ -20,8 +21,6 @@ const MIB = 1024 ** 2;
 const READ_BYTES = 16 * MIB;
 /** Of a request for several row groups. */
 const SHARED_BYTES = 2 * MIB;
-const BLOCK_BYTES = STEP_LIMITS.pushBytes / 4;
-const NEWLINE = 0x0a;
 
 /** Throws FileError. */
 export async function readShape(file: ReadableFile): Promise<Shape> {
@@ -69,49 +68,6 @@ export async function openParquet(file: ReadableFile): Promise<BlockFile> {
       yield* block.take();
     },
   };
-}
-
-/** Collects rows over pages and row groups, since each block costs a push. */
-class OpenBlock {
-  /** With the rows that were taken. */
-  totalCount = 0;
-  #count = 0;
-  /** Of the whole rows in the output. */
-  #bytes = 0;
-  #errors = new Map<number, string>();
-
-  constructor(private readonly reader: RowReader, private readonly shape: Shape) {
-    reader.output.length = 0;
-  }
-
-  get isFull(): boolean {
-    return this.#bytes >= BLOCK_BYTES || this.#count >= STEP_LIMITS.pushRecords;
-  }
-
-  /** Throws GroupError. */
-  addRow(): void {
-    const { reader } = this;
-    reader.error = undefined;
-    reader.write();
-    reader.output.byte(NEWLINE);
-    if (reader.error !== undefined) this.#errors.set(this.#count, reader.error);
-    this.#bytes = reader.output.length;
-    this.#count++;
-    this.totalCount++;
-  }
-
-  /** None if it is empty. Discards the start of a row that has failed. */
-  take(): Block[] {
-    const { output } = this.reader;
-    output.length = this.#bytes;
-    if (this.#count === 0) return [];
-    const text = output.takeFrom(0);
-    const rows = text.split("\n", this.#count);
-    const block = { rows, text, errors: this.#errors, shape: this.shape };
-    this.#errors = new Map();
-    this.#bytes = this.#count = 0;
-    return [block];
-  }
 }
 
 /** Small row groups share one request. */
@@ -181,7 +137,7 @@ async function readFooter(file: ReadableFile, size: number): Promise<Buffer> {
 function openFooter(footer: Buffer): Footer & { readonly reader: RowReader } {
   try {
     const { metadata, groups } = parseFooter(plain(footer));
-    const reader = new RowReader(parquetSchema(metadata), new JsonBytes());
+    const reader = new RowReader(parquetSchema(metadata));
     const { leaves: { length } } = reader;
     const total = groups.reduce((sum, it) => sum + it.rowCount, 0);
     const isValid = ({ rowCount, chunks }: RowGroup) =>

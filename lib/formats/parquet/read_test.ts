@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { parquetMetadata } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
-import type { Block } from "../block_reader.ts";
+import { type Block, jsonOfRows } from "../block_reader.ts";
 import { FileError } from "../file_text.ts";
 import { fileOf, type ReadableFile } from "../input.ts";
 import { parseFooter } from "./footer.ts";
@@ -24,7 +24,7 @@ async function blocksOf(file: ReadableFile, from = 0): Promise<Block[]> {
 }
 
 function rowsIn(blocks: readonly Block[]): string[] {
-  return blocks.flatMap((it) => "rows" in it ? it.rows : it.error);
+  return blocks.flatMap((it) => "rows" in it ? jsonOfRows(it.rows) : it.error);
 }
 
 function jsonOf(texts: readonly (string | null)[]): string[] {
@@ -98,7 +98,7 @@ Deno.test("parquet: with any damaged byte, a file is refused or has only whole r
     });
     for (const block of blocks) {
       if (!("rows" in block)) lostCount++;
-      else for (const row of block.rows) assert.equal(typeof JSON.parse(row), "object");
+      else for (const row of jsonOfRows(block.rows)) assert.equal(typeof JSON.parse(row), "object");
     }
   }
   assert.ok(lostCount > 0);

@@ -1,118 +1,103 @@
-/** Puts the columns of a row group together as JSON, by their levels of definition and repetition. */
+/** Puts the columns of a row group together as cells. A nested field becomes JSON, by its levels of definition and repetition. */
 import type { SchemaTree } from "hyparquet";
-import { type Field, type FieldType, quoteString, RecordError } from "../../model/record/mod.ts";
-import { constantOf, type JsonBytes } from "../schemas/json_bytes.ts";
-import type { Column } from "./page_values.ts";
-import { type ChunkPages, GroupError, type Page } from "./pages.ts";
+import {
+  addCellAsJson,
+  ByteOutput,
+  CellRows,
+  type Field,
+  type FieldType,
+  JSON_CELL,
+  NULL_CELL,
+  quoteString,
+  RecordError,
+} from "../../model/record/mod.ts";
+import { ColumnCursor } from "./column_cursor.ts";
+import { ONE_COLUMN } from "./page_cells.ts";
 import { usualWriterOf } from "./usual_values.ts";
 import { leafTypeOf } from "./values.ts";
 
+const QUOTE = 0x22;
 const COMMA = 0x2c;
 const COLON = 0x3a;
 const CLOSE_BRACE = 0x7d;
 
-/** A position in the pages of a column. */
-export class Leaf {
-  #page: Page | undefined;
-  #at = 0;
-  #valueAt = 0;
-  #next: Page[] = [];
-  #pages: ChunkPages | undefined;
-  /** Rows that start in the decoded pages and were not read. */
-  #rowStarts = 0;
-
-  constructor(readonly column: Column) {}
-
-  open(pages: ChunkPages): void {
-    this.#page = undefined;
-    this.#next = [];
-    this.#pages = pages;
-    this.#rowStarts = 0;
-  }
-
-  /** The whole rows in the decoded pages. The last row can continue in the next page. */
-  get rowCount(): number {
-    return this.#rowStarts - Number(this.column.repetition > 0 && this.#pages !== undefined);
-  }
-
-  /** Decodes pages until they have a whole row, or end. False if it needs `fetch` first. */
-  decode(): boolean {
-    while (this.rowCount <= 0 && this.#pages !== undefined) {
-      const page = this.#pages.next();
-      if (page !== undefined) {
-        this.#next.push(page);
-        this.#rowStarts += page.count;
-        for (let i = 0; i < page.repetitions.length; i++) {
-          if (page.repetitions[i]) this.#rowStarts--;
-        }
-      } else if (this.#pages.isAtEnd) this.#pages = undefined;
-      else return false;
-    }
-    if (this.#page === undefined) this.#turnPage();
-    return true;
-  }
-
-  async fetch(): Promise<void> {
-    await this.#pages?.fetch();
-  }
-
-  onRowsRead(count: number): void {
-    this.#rowStarts -= count;
-  }
-
-  get definition(): number {
-    return this.#page?.definitions[this.#at] ?? 0;
-  }
-
-  /** 0 at the end. */
-  get repetition(): number {
-    return this.#page?.repetitions[this.#at] ?? 0;
-  }
-
-  skip(): void {
-    if (++this.#at >= (this.#page?.count ?? 0)) this.#turnPage();
-  }
-
-  skipRow(): void {
-    do {
-      if (this.definition === this.column.definition) this.#valueAt++;
-      this.skip();
-    } while (this.column.repetition > 0 && this.repetition > 0);
-  }
-
-  /** Moves on also if it throws. */
-  write(output: JsonBytes): void {
-    const page = this.#page;
-    if (page === undefined) throw new GroupError("its columns have different numbers of values");
-    const index = this.#valueAt++;
-    this.skip();
-    const { values, indexes } = page;
-    values.write(indexes === undefined ? index : indexes[index] ?? Infinity, output);
-  }
-
-  #turnPage(): void {
-    this.#page = this.#next.shift();
-    this.#at = this.#valueAt = 0;
-  }
-}
-
-/** `write` adds the next value to the output. */
-type Node = { readonly type: FieldType; readonly write: () => void };
+type Node = {
+  readonly type: FieldType;
+  /** Adds the next value to `rows` as JSON, without ending a cell. */
+  readonly write: () => void;
+};
 type Levels = { readonly definition: number; readonly repetition: number };
+
+/** A top-level field. */
+type FieldReader = {
+  /** The field is null below this level of its first column. */
+  readonly definition: number;
+  readonly first: ColumnCursor;
+  readonly leaves: readonly ColumnCursor[];
+  /** Undefined for a scalar. */
+  readonly writeNested: Node["write"] | undefined;
+};
+
+const TOP: Levels = { definition: 0, repetition: 0 };
 
 export class RowReader {
   /** In the order of the columns of a row group. */
-  readonly leaves: Leaf[] = [];
+  readonly leaves: ColumnCursor[] = [];
   readonly fields: readonly Field[];
-  /** Adds the next row to the output. */
-  readonly write: () => void;
-  /** About a value of the last row, which has `null` in its place. The caller resets it. */
-  error: string | undefined;
+  /** The rows that were read. The caller removes them. */
+  readonly rows: CellRows = new CellRows();
+  readonly #readers: FieldReader[] = [];
+  /** Holds one scalar of a nested field. */
+  readonly #scalar = new CellRows();
+  #error: string | undefined;
 
-  constructor(root: SchemaTree, readonly output: JsonBytes) {
-    const { type, write } = this.#struct([root], { definition: 0, repetition: 0 });
-    this.fields = type.kind === "object" ? type.fields : [];
-    this.write = write;
+  constructor(root: SchemaTree) {
+    this.fields = root.children.map((child) => fieldOf(child, this.#addReader([root, child])));
+    this.rows.admit({ names: this.fields.map(({ name }) => name), shape: undefined });
+    this.#scalar.admit(ONE_COLUMN);
+  }
+
+  /** Returns the error of a value, which has null in its place. Throws GroupError. */
+  addRow(): string | undefined {
+    const { rows } = this;
+    const readers = this.#readers;
+    this.#error = undefined;
+    rows.startRow();
+    for (let i = 0; i < readers.length; i++) {
+      const { definition, first, leaves, writeNested } = readers[i] as FieldReader;
+      if (first.definition < definition) {
+        for (const leaf of leaves) leaf.skip();
+        rows.endCell(NULL_CELL, rows.size);
+      } else if (writeNested === undefined) this.#addScalar(first, rows);
+      else {
+        writeNested();
+        rows.endCell(JSON_CELL, rows.size);
+      }
+    }
+    return this.#error;
+  }
+
+  #addScalar(leaf: ColumnCursor, rows: CellRows): void {
+    try {
+      leaf.addCell(rows);
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error;
+      this.#error ??= error.message;
+      rows.endCell(NULL_CELL, rows.size);
+    }
+  }
+
+  #addReader(path: readonly SchemaTree[]): FieldType {
+    const { element: { repetition_type: kind }, children } = last(path);
+    const { type, write, first, leaves } = this.#within(() => this.#field(path, TOP));
+    const isScalar = children.length === 0 && kind !== "REPEATED";
+    this.#readers.push({
+      definition: kind === "OPTIONAL" ? 1 : 0,
+      first,
+      leaves,
+      writeNested: isScalar ? undefined : write,
+    });
+    return type;
   }
 
   #field(path: readonly SchemaTree[], levels: Levels): Node {
@@ -151,51 +136,56 @@ export class RowReader {
     const { element } = last(path);
     const { type, toJson, isString = false } = leafTypeOf(element);
     const writeUsual = usualWriterOf(element, type);
-    const leaf = new Leaf({ element, toJson, writeUsual, isString, definition, repetition });
+    const leaf = new ColumnCursor({
+      element,
+      toJson,
+      writeUsual,
+      isString,
+      definition,
+      repetition,
+    });
     this.leaves.push(leaf);
-    const { output } = this;
     const write = (): void => {
-      try {
-        leaf.write(output);
-      } catch (error) {
-        if (!(error instanceof RecordError)) throw error;
-        this.error ??= error.message;
-        output.text("null");
-      }
+      const scalar = this.#scalar;
+      scalar.truncate(0);
+      scalar.startRow();
+      this.#addScalar(leaf, scalar);
+      addCellAsJson(scalar, 0, this.rows);
     };
     return { type, write };
   }
 
   #struct(path: readonly SchemaTree[], levels: Levels): Node {
     const { children } = last(path);
-    const { output } = this;
+    const { rows } = this;
     const nodes = children.map((child) => this.#field([...path, child], levels));
-    const prefixes = children.map(({ element }, i) =>
-      constantOf(`${i ? "," : "{"}${quoteString(element.name)}:`)
-    );
-    const fields = children.map(({ element: { name, repetition_type } }, i): Field => {
-      return { name, type: nodes[i]!.type, isNullable: repetition_type === "OPTIONAL" };
+    const prefixes = children.map(({ element }, i) => {
+      const prefix = new ByteOutput();
+      prefix.addText(`${i ? "," : "{"}${quoteString(element.name)}:`);
+      return prefix;
     });
+    const fields = children.map((child, i) => fieldOf(child, nodes[i]!.type));
     const write = (): void => {
       for (let i = 0; i < nodes.length; i++) {
-        output.constant(prefixes[i]!);
+        const prefix = prefixes[i] as ByteOutput;
+        rows.addRange(prefix, 0, prefix.size);
         nodes[i]!.write();
       }
-      output.byte(CLOSE_BRACE);
+      rows.addByte(CLOSE_BRACE);
     };
     return { type: { kind: "object", fields }, write };
   }
 
   #map(path: readonly SchemaTree[], levels: Levels): Node {
-    const { output } = this;
+    const { rows } = this;
     const { write } = this.#list(levels, (inner) => {
       const [key, value] = last(path).children.map((it) => this.#field([...path, it], inner));
       const write = (): void => {
-        const start = output.length;
+        const start = rows.size;
         key!.write();
-        if (!output.isStringAt(start)) output.text(quoteString(output.takeFrom(start)));
-        output.byte(COLON);
-        if (value === undefined) output.text("null");
+        if (rows.bytes[start] !== QUOTE) quoteFrom(rows, start);
+        rows.addByte(COLON);
+        if (value === undefined) rows.addText("null");
         else value.write();
       };
       return { type: { kind: "json" }, write };
@@ -204,7 +194,7 @@ export class RowReader {
   }
 
   #list(outer: Levels, item: (levels: Levels) => Node, marks = "[]"): Node {
-    const { output } = this;
+    const { rows } = this;
     const definition = outer.definition + 1;
     const repetition = outer.repetition + 1;
     const { type, write, first, skip } = this.#within(() => item({ definition, repetition }));
@@ -212,28 +202,41 @@ export class RowReader {
       type: { kind: "list", items: type },
       write() {
         if (first.definition < definition) return skip(marks);
-        output.byte(marks.charCodeAt(0));
+        rows.addByte(marks.charCodeAt(0));
         write();
         while (first.repetition === repetition) {
-          output.byte(COMMA);
+          rows.addByte(COMMA);
           write();
         }
-        output.byte(marks.charCodeAt(1));
+        rows.addByte(marks.charCodeAt(1));
       },
     };
   }
 
-  /** Adds the first column of the node, and a function that passes an absent value in all. */
-  #within(create: () => Node): Node & { readonly first: Leaf; skip(json: string): void } {
+  /** Adds the columns of the node, and a function that passes an absent value in all. */
+  #within(
+    create: () => Node,
+  ): Node & Pick<FieldReader, "first" | "leaves"> & { skip(json: string): void } {
     const start = this.leaves.length;
     const node = create();
     const leaves = this.leaves.slice(start);
     const skip = (json: string): void => {
       for (const leaf of leaves) leaf.skip();
-      this.output.text(json);
+      this.rows.addText(json);
     };
-    return { ...node, first: leaves[0] as Leaf, skip };
+    return { ...node, first: leaves[0] as ColumnCursor, leaves, skip };
   }
+}
+
+function fieldOf({ element: { name, repetition_type: kind } }: SchemaTree, type: FieldType): Field {
+  return { name, type, isNullable: kind === "OPTIONAL" };
+}
+
+/** Replaces the JSON at the end of `output` by a string with its text. */
+function quoteFrom(output: ByteOutput, start: number): void {
+  const json = output.written.toString("utf8", start);
+  output.size = start;
+  output.addText(quoteString(json));
 }
 
 function last(path: readonly SchemaTree[]): SchemaTree {

@@ -1,8 +1,6 @@
 /** JSON that is put together as UTF-8, so that a value needs no string. */
-import { POWERS_OF_TEN } from "../../model/values/mod.ts";
 
 const QUOTE = 0x22;
-const ZERO = 0x30;
 const ENCODER = new TextEncoder();
 /** For a long text, five times as fast as a Buffer. */
 const DECODER = new TextDecoder();
@@ -50,22 +48,6 @@ export class JsonBytes {
     this.length = at;
   }
 
-  /** Adds a safe integer that is not negative, with leading zeros up to `minCount` digits. */
-  digits(value: number, minCount: number): void {
-    let count = minCount;
-    while (value >= (POWERS_OF_TEN[count] ?? Infinity)) count++;
-    this.#reserve(count);
-    const bytes = this.#bytes;
-    let rest = value;
-    for (let at = this.length + count - 1; at >= this.length; at--) {
-      // The remainder of a float is far slower.
-      const next = Math.floor(rest / 10);
-      bytes[at] = ZERO + (rest - 10 * next);
-      rest = next;
-    }
-    this.length += count;
-  }
-
   /** Faster than `text`. */
   constant({ words, length }: Constant): void {
     this.#reserve(length + 3);
@@ -97,10 +79,6 @@ export class JsonBytes {
     return true;
   }
 
-  isStringAt(at: number): boolean {
-    return this.#bytes[at] === QUOTE;
-  }
-
   /** It stays valid unless these bytes are discarded. */
   viewFrom(start: number): Uint8Array {
     return this.#bytes.subarray(start, this.length);
@@ -108,13 +86,6 @@ export class JsonBytes {
 
   textFrom(start: number): string {
     return DECODER.decode(this.viewFrom(start));
-  }
-
-  /** Removes the end, and returns it. */
-  takeFrom(start: number): string {
-    const text = this.textFrom(start);
-    this.length = start;
-    return text;
   }
 
   #reserve(count: number): void {

@@ -2,7 +2,7 @@
 import type { ReadNotices } from "../read_options.ts";
 import { Buffer } from "node:buffer";
 import { RecordError } from "../../model/record/mod.ts";
-import type { Block, BlockFile } from "../block_reader.ts";
+import { type Block, type BlockFile, jsonOfRows } from "../block_reader.ts";
 import { cutAt, type DetectFormat, type PlainLines, type RecordFormat } from "../file_text.ts";
 import type { ObjectTyping, Typing } from "./typing.ts";
 
@@ -50,7 +50,7 @@ export function typedBlocks(file: BlockFile, typing: Typing, notices?: ReadNotic
     if (!("rows" in block)) return block;
     if (convert === undefined) return { ...block, shape, table: name };
     const errors = new Map(block.errors);
-    const rows = block.rows.map((row, i) => {
+    const rows = jsonOfRows(block.rows).map((row, i) => {
       try {
         return errors.has(i) ? row : convert(row) ?? row;
       } catch (error) {

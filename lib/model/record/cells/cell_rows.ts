@@ -17,6 +17,9 @@ export const JSON_CELL = 4;
 
 export type CellKind = 0 | 1 | 2 | 3 | 4;
 
+/** The bytes of all cells together must stay below this, since an end shares 32 bits with a kind. */
+export const MAX_CELL_BYTES: number = 2 ** 28;
+
 /** 1 for the bytes that a format escapes, or that end a value in one. */
 export const SPECIAL_BYTES: Uint8Array = new Uint8Array(256).fill(1, 0, 0x20);
 for (const char of '"\\,;|') SPECIAL_BYTES[char.charCodeAt(0)] = 1;
@@ -29,6 +32,10 @@ for (const [char, letter] of Object.entries({ "\\": "\\", "\t": "t", "\n": "n", 
 
 /** What rows have in common. `names`: of their cells, distinct and in order. */
 export type RowForm = { readonly names: readonly string[]; readonly shape: Shape | undefined };
+
+export function hasSameNames({ names }: RowForm, other: RowForm): boolean {
+  return names.length === other.names.length && names.every((name, i) => name === other.names[i]);
+}
 
 const NO_FORM: RowForm = { names: [], shape: undefined };
 const QUOTE = 0x22;
@@ -65,18 +72,16 @@ export class CellRows extends ByteOutput implements Disposable {
   /** Whether rows of this form can be added. Empty rows take any form. */
   admit(form: RowForm): boolean {
     if (this.rowCount === 0) this.form = form;
-    const { names, shape } = this.form;
-    return this.form === form || (shape === form.shape && names.length === form.names.length &&
-      names.every((name, i) => name === form.names[i]));
+    return this.form === form || (this.form.shape === form.shape && hasSameNames(this.form, form));
   }
 
-  /** Call before the cells of each row. */
-  startRow(): void {
-    const needed = this.cellCount + this.form.names.length + 1;
+  /** Call before the cells of each row, or of `count` rows. */
+  startRow(count = 1): void {
+    const needed = this.cellCount + count * this.form.names.length + 1;
     if (needed > this.ends.length) {
       this.ends = new Int32Array(this.ends.buffer.transfer(8 * needed));
     }
-    this.rowCount++;
+    this.rowCount += count;
     this.#chars = this.#isAscii = undefined;
   }
 
@@ -86,6 +91,19 @@ export class CellRows extends ByteOutput implements Disposable {
     this.ends[++this.cellCount] = end << 3 | kind;
   }
 
+  /** Ends the cell of a string whose content was written up to `size`. */
+  endString(): void {
+    const start = this.startAt(this.cellCount);
+    this.endCell(this.#hasSpecial(start) ? MARKED_CELL : PLAIN_CELL, this.size);
+  }
+
+  /** Adds a copy of a cell of other rows. */
+  addCell(source: CellRows, cell: number): void {
+    const end = source.ends[cell + 1] as number;
+    this.addRange(source, (source.ends[cell] as number) >> 3, end >> 3);
+    this.endCell((end & 7) as CellKind, this.size);
+  }
+
   /** Adds a cell with a valid JSON value. Returns false if that has a line break, or space around it. */
   addJson(json: string): boolean {
     const start = this.size;
@@ -93,7 +111,7 @@ export class CellRows extends ByteOutput implements Disposable {
     if (json === "null") this.endCell(NULL_CELL, start);
     else if (first === QUOTE && json.endsWith('"') && !json.includes("\\")) {
       this.addText(json.slice(1, -1));
-      this.endCell(this.#hasSpecial(start) ? MARKED_CELL : PLAIN_CELL, this.size);
+      this.endString();
     } else {
       const isTrimmed = first > 0x20 && json.charCodeAt(json.length - 1) > 0x20;
       const isWord = isTrimmed && first !== QUOTE && first !== 0x5b && first !== 0x7b;

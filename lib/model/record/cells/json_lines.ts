@@ -8,6 +8,9 @@ const QUOTE = 0x22;
 const CLOSE_BRACE = 0x7d;
 /** The bytes of `null`, in little-endian order. */
 const NULL_WORD = 0x6c6c756e;
+const NULL_BYTES = 4;
+/** Of the longest escape. */
+const ESCAPE_BYTES = 6;
 /** The escape that `JSON.stringify` writes for each byte; undefined if it needs none. */
 const ESCAPES: readonly (string | undefined)[] = Array.from({ length: 256 }, (_, byte) => {
   const json = byte < 0x80 ? JSON.stringify(String.fromCharCode(byte)).slice(1, -1) : "";
@@ -17,33 +20,18 @@ const OUTPUT = new ByteOutput();
 
 /** Returns a line for each row, valid until the next call. `lineEnds` gets the end of each, after its LF. */
 export function toJsonLines(rows: CellRows, lineEnds?: number[]): ByteOutput {
-  const { view: cells, ends, rowCount } = rows;
   const { view: names, ends: nameEnds, size: nameBytes } = prefixesOf(rows.form);
   const width = nameEnds.length - 1;
   const output = OUTPUT.clear();
   let cell = 0;
-  for (let row = 0; row < rowCount; row++) {
-    // An escape has at most 6 bytes.
-    output.reserve(
-      6 * (rows.startAt(cell + width) - rows.startAt(cell)) + nameBytes + 4 * width + 2,
-    );
+  for (let row = 0; row < rows.rowCount; row++) {
+    const cellBytes = rows.startAt(cell + width) - rows.startAt(cell);
+    output.reserve(ESCAPE_BYTES * cellBytes + nameBytes + NULL_BYTES * width + 2);
     const { bytes, view } = output;
     let at = output.size;
     for (let column = 0; column < width; column++, cell++) {
       at = copyRange(names, nameEnds[column]!, nameEnds[column + 1]!, view, at);
-      const start = ends[cell]! >> 3;
-      const end = ends[cell + 1]! >> 3;
-      const kind = ends[cell + 1]! & 7;
-      if (kind === PLAIN_CELL || kind === MARKED_CELL) {
-        bytes[at++] = QUOTE;
-        at = kind === PLAIN_CELL
-          ? copyRange(cells, start, end, view, at)
-          : copyEscaped(rows.bytes, start, end, bytes, at);
-        bytes[at++] = QUOTE;
-      } else if (kind === NULL_CELL) {
-        view.setInt32(at, NULL_WORD, true);
-        at += 4;
-      } else at = copyRange(cells, start, end, view, at);
+      at = copyAsJson(rows, cell, output, at);
     }
     bytes[at++] = CLOSE_BRACE;
     bytes[at++] = NEWLINE;
@@ -53,10 +41,39 @@ export function toJsonLines(rows: CellRows, lineEnds?: number[]): ByteOutput {
   return output;
 }
 
-/** The length that the payload of each row has as a string. Limits of files count it. */
-export function measureJson(rows: CellRows): Int32Array {
+/** Adds the value of a cell to `output`, as its record has it. */
+export function addCellAsJson(rows: CellRows, cell: number, output: ByteOutput): void {
+  const growth = rows.kindAt(cell) === MARKED_CELL ? ESCAPE_BYTES : 1;
+  output.reserve(growth * (rows.endAt(cell) - rows.startAt(cell)) + NULL_BYTES);
+  output.size = copyAsJson(rows, cell, output, output.size);
+}
+
+/** Returns the end in `output`, which must have the room. */
+function copyAsJson(rows: CellRows, cell: number, { bytes, view }: ByteOutput, at: number): number {
+  const start = rows.startAt(cell);
+  const end = rows.endAt(cell);
+  const kind = rows.kindAt(cell);
+  if (kind === NULL_CELL) {
+    view.setInt32(at, NULL_WORD, true);
+    return at + NULL_BYTES;
+  }
+  if (kind !== PLAIN_CELL && kind !== MARKED_CELL) {
+    return copyRange(rows.view, start, end, view, at);
+  }
+  bytes[at] = QUOTE;
+  const last = kind === PLAIN_CELL
+    ? copyRange(rows.view, start, end, view, at + 1)
+    : copyEscaped(rows.bytes, start, end, bytes, at + 1);
+  bytes[last] = QUOTE;
+  return last + 1;
+}
+
+/** The length that the payload of each row has as a string, which limits of files count, or in bytes. */
+export function measureJson(rows: CellRows, unit: "chars" | "bytes" = "chars"): Int32Array {
   const { bytes, ends, rowCount, form: { names: { length: width } } } = rows;
-  const punctuation = prefixesOf(rows.form).chars + 1;
+  const prefixes = prefixesOf(rows.form);
+  const punctuation = (unit === "chars" ? prefixes.chars : prefixes.size) + 1;
+  const countsBytes = unit === "bytes" || rows.isAscii;
   const lengths = new Int32Array(rowCount);
   let cell = 0;
   for (let row = 0; row < rowCount; row++) {
@@ -64,14 +81,14 @@ export function measureJson(rows: CellRows): Int32Array {
     let added = punctuation;
     for (const last = cell + width; cell < last; cell++) {
       const kind = ends[cell + 1]! & 7;
-      if (kind === NULL_CELL) added += 4;
+      if (kind === NULL_CELL) added += NULL_BYTES;
       else if (kind === PLAIN_CELL) added += 2;
       else if (kind === MARKED_CELL) {
         added += 2 + countEscapes(bytes, ends[cell]! >> 3, ends[cell + 1]! >> 3);
       }
     }
     const end = ends[cell]! >> 3;
-    lengths[row] = added + (rows.isAscii ? end - start : countUnits(bytes, start, end));
+    lengths[row] = added + (countsBytes ? end - start : countUnits(bytes, start, end));
   }
   return lengths;
 }

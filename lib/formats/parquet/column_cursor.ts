@@ -1,0 +1,90 @@
+/** A position in the pages of a column. */
+import type { CellRows } from "../../model/record/mod.ts";
+import { GroupError } from "./group_error.ts";
+import type { Column } from "./page_values.ts";
+import type { ChunkPages, Page } from "./pages.ts";
+
+export class ColumnCursor {
+  #page: Page | undefined;
+  #at = 0;
+  #valueAt = 0;
+  #next: Page[] = [];
+  #pages: ChunkPages | undefined;
+  /** Rows that start in the decoded pages and were not read. */
+  #rowStarts = 0;
+
+  constructor(readonly column: Column) {}
+
+  open(pages: ChunkPages): void {
+    this.#page = undefined;
+    this.#next = [];
+    this.#pages = pages;
+    this.#rowStarts = 0;
+  }
+
+  /** The whole rows in the decoded pages. The last row can continue in the next page. */
+  get rowCount(): number {
+    return this.#rowStarts - Number(this.column.repetition > 0 && this.#pages !== undefined);
+  }
+
+  /** Decodes pages until they have a whole row, or end. False if it needs `fetch` first. */
+  decode(): boolean {
+    while (this.rowCount <= 0 && this.#pages !== undefined) {
+      const page = this.#pages.next();
+      if (page !== undefined) {
+        this.#next.push(page);
+        this.#rowStarts += page.count;
+        for (let i = 0; i < page.repetitions.length; i++) {
+          if (page.repetitions[i]) this.#rowStarts--;
+        }
+      } else if (this.#pages.isAtEnd) this.#pages = undefined;
+      else return false;
+    }
+    if (this.#page === undefined) this.#turnPage();
+    return true;
+  }
+
+  async fetch(): Promise<void> {
+    await this.#pages?.fetch();
+  }
+
+  onRowsRead(count: number): void {
+    this.#rowStarts -= count;
+  }
+
+  get definition(): number {
+    // A read beyond the end of an array is slow.
+    return this.column.definition === 0 ? 0 : this.#page?.definitions[this.#at] ?? 0;
+  }
+
+  /** 0 at the end. */
+  get repetition(): number {
+    return this.#page?.repetitions[this.#at] ?? 0;
+  }
+
+  skip(): void {
+    if (++this.#at >= (this.#page?.count ?? 0)) this.#turnPage();
+  }
+
+  skipRow(): void {
+    do {
+      if (this.definition === this.column.definition) this.#valueAt++;
+      this.skip();
+    } while (this.column.repetition > 0 && this.repetition > 0);
+  }
+
+  /** Adds the cell of the next value. Throws GroupError or RecordError; it then adds nothing, but moves on. */
+  addCell(rows: CellRows): void {
+    const page = this.#page;
+    if (page === undefined) throw new GroupError("its columns have different numbers of values");
+    const index = this.#valueAt++;
+    this.skip();
+    if (page.indexes === undefined) page.values.addCell(index, rows);
+    else page.values.addCell(page.indexes[index] ?? Infinity, rows);
+  }
+
+  #turnPage(): void {
+    this.#page = this.#next.shift();
+    this.#at = this.#valueAt = 0;
+  }
+}
