@@ -14,6 +14,14 @@ import type { Numbers } from "./numbers.ts";
 /** Returns the number that a file stores for the cell; NaN unless the cell is usual and fits the type. */
 export type ReadCell = (rows: CellRows, cell: number) => number;
 
+/** Numbers that are whole when multiplied by 10^`scale`, and then lie between the exclusive bounds. */
+type Range = {
+  readonly scale: number;
+  readonly allowsPoint: boolean;
+  readonly below: number;
+  readonly above: number;
+};
+
 /** A float with at most so many digits after the point is usual. */
 const FLOAT_SCALE = 6;
 const NONE: ReadCell = () => NaN;
@@ -26,16 +34,16 @@ export function isStringCell(rows: CellRows, cell: number): boolean {
 /** `type`: a result of `storedType`. */
 export function cellReaderOf(type: ScalarType): ReadCell {
   switch (type.kind) {
-    case "integer": {
-      const limit = 2 ** (type.isSigned ? type.bits - 1 : type.bits);
-      return numberReader(0, false, type.isSigned ? -limit : -1, limit);
-    }
-    case "decimal": {
-      const limit = powerOf(type.precision ?? 0);
-      return numberReader(type.scale ?? 0, true, -limit, limit);
-    }
+    case "integer":
+    case "decimal":
+      return numberReader(rangeOfType(type));
     case "float": {
-      const read = numberReader(FLOAT_SCALE, true, -Infinity, Infinity);
+      const read = numberReader({
+        scale: FLOAT_SCALE,
+        allowsPoint: true,
+        below: -Infinity,
+        above: Infinity,
+      });
       // The quotient of two exact doubles is the nearest one.
       return type.bits === 64 ? (rows, cell) => read(rows, cell) / powerOf(FLOAT_SCALE) : NONE;
     }
@@ -59,28 +67,48 @@ export function cellReaderOf(type: ScalarType): ReadCell {
 /** Returns a test that is true only for a cell which the column takes, and which changes nothing in it. */
 export function testOfUsual(column: Leaf): (rows: CellRows, cell: number) => boolean {
   if (column.kind === "typed" && column.type.kind === "string") return isStringCell;
-  const readSeen = column.kind === "numbers"
-    ? readerOfSeen(column)
-    : column.kind === "typed" && column.numbers !== undefined
-    ? readerOfSeen(column.numbers)
-    : undefined;
-  const read = column.kind === "typed" ? cellReaderOf(column.type) : readSeen ?? NONE;
-  const readAlso = column.kind === "typed" ? readSeen : undefined;
-  return (rows, cell) =>
-    !Number.isNaN(read(rows, cell)) &&
-    (readAlso === undefined || !Number.isNaN(readAlso(rows, cell)));
+  const read = readerOfKnown(column);
+  return (rows, cell) => !Number.isNaN(read(rows, cell));
 }
 
-/** Reads only numbers that have no more digits than those that were seen. */
-function readerOfSeen({ areIntegers, whole, scale }: Numbers): ReadCell {
-  if (whole === 0) return NONE;
+/** Reads only values that fit the type of the column, and have no more digits than those that it has seen. */
+function readerOfKnown(column: Leaf): ReadCell {
+  if (column.kind === "null") return NONE;
+  if (column.kind === "numbers") return numberReader(rangeOfSeen(column));
+  const { type, numbers } = column;
+  if (numbers === undefined) return cellReaderOf(type);
+  const isExact = type.kind === "integer" || type.kind === "decimal";
+  return isExact ? numberReader(intersect(rangeOfType(type), rangeOfSeen(numbers))) : NONE;
+}
+
+function rangeOfType(type: ScalarType & { readonly kind: "integer" | "decimal" }): Range {
+  if (type.kind === "decimal") {
+    const limit = powerOf(type.precision ?? 0);
+    return { scale: type.scale ?? 0, allowsPoint: true, below: -limit, above: limit };
+  }
+  const limit = 2 ** (type.isSigned ? type.bits - 1 : type.bits);
+  return { scale: 0, allowsPoint: false, below: type.isSigned ? -limit : -1, above: limit };
+}
+
+function rangeOfSeen({ areIntegers, whole, scale }: Numbers): Range {
   const digits = Math.max(0, Math.min(scale, SHORT_DIGITS - whole));
-  const limit = powerOf(whole + digits);
-  return numberReader(digits, !areIntegers, -limit, limit);
+  const limit = whole === 0 ? 0 : powerOf(whole + digits);
+  return { scale: digits, allowsPoint: !areIntegers, below: -limit, above: limit };
 }
 
-/** The bounds are exclusive. */
-function numberReader(scale: number, allowsPoint: boolean, below: number, above: number): ReadCell {
+function intersect(first: Range, second: Range): Range {
+  const scale = Math.min(first.scale, second.scale);
+  const firstUnit = 10 ** (first.scale - scale);
+  const secondUnit = 10 ** (second.scale - scale);
+  return {
+    scale,
+    allowsPoint: first.allowsPoint && second.allowsPoint,
+    below: Math.max(first.below / firstUnit, second.below / secondUnit),
+    above: Math.min(first.above / firstUnit, second.above / secondUnit),
+  };
+}
+
+function numberReader({ scale, allowsPoint, below, above }: Range): ReadCell {
   return (rows, cell) => {
     if (rows.kindAt(cell) !== LITERAL_CELL) return NaN;
     const value = readUnscaled(
