@@ -54,3 +54,11 @@ export const ARRAY_BYTES = 600;
 export function dataViewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
+
+/**
+ * Frees the memory of bytes that have their buffer to themselves, and leaves them empty. V8 would let 64 MB of
+ * unused buffers gather.
+ */
+export function freeBytes({ buffer, byteLength }: ArrayBufferView): void {
+  if (byteLength > 0 && byteLength === buffer.byteLength) (buffer as ArrayBuffer).transfer(0);
+}

@@ -28,7 +28,8 @@ function container(blocks: number[][], codec = "null"): Buffer {
 async function rowsOf(bytes: Buffer, from = 0): Promise<string> {
   const iterator = (await openAvro(fileOf(bytes))).blocksFrom(from);
   const blocks = await Array.fromAsync({ [Symbol.asyncIterator]: () => iterator });
-  return blocks.map((it) => "rows" in it ? jsonOfRows(it.rows).join() : `${it.lostRows} lost`).join();
+  return blocks.map((it) => "rows" in it ? jsonOfRows(it.rows).join() : `${it.lostRows} lost`)
+    .join();
 }
 
 Deno.test("an Avro file is read from any row", async () => {

@@ -43,7 +43,10 @@ export interface Encoder {
   types?(): ReadonlyMap<string, string>;
   /** Before any record: keeps to the types of an earlier file where it can, and returns them. */
   follow?(earlier: ReadableFile): Promise<ReadonlyMap<string, string>>;
-  /** The file with records that were accepted. `pathTypes`: for the entry `PATH_TYPES_KEY`, if the format has one. */
+  /**
+   * The file with records that were accepted. The caller can pass each result to `freeBytes`, which then also frees
+   * a part that is passed through. `pathTypes`: for the entry `PATH_TYPES_KEY`, if the format has one.
+   */
   encode(parts: Parts, pathTypes?: string): AsyncIterable<Uint8Array>;
 }
 

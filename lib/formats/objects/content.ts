@@ -10,7 +10,7 @@ export type Content = {
   read(): AsyncIterable<Uint8Array>;
 };
 
-/** The content is valid until `close`. `folder`: as for a `Spool`. */
+/** Takes over the parts. The content is valid until `close`. `folder`: as for a `Spool`. */
 export async function spoolContent(
   parts: AsyncIterable<Uint8Array>,
   folder: string | undefined,

@@ -20,17 +20,21 @@ export function packCells(rows: CellRows): Buffer {
   return part;
 }
 
-/** `spooled` has whole parts. Cells are valid until the next result. */
+/** `spooled` has whole parts. Cells are valid until the next result. `release` gets what no result refers to. */
 export async function* unpackParts(
   spooled: AsyncIterable<Buffer>,
+  release: (parts: Buffer) => void,
 ): AsyncGenerator<Buffer | CellRows> {
   using rows = CellRows.borrow();
   for await (const parts of spooled) {
+    let hasLines = false;
     for (let at = 0; at < parts.length;) {
       const length = parts.readInt32LE(at);
       const part = parts.subarray(at + HEAD_BYTES, at += HEAD_BYTES + Math.abs(length));
       if (length < 0) unpackRows(part, rows);
+      else hasLines = true;
       yield length < 0 ? rows : part;
     }
+    if (!hasLines) release(parts);
   }
 }

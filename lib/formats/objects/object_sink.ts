@@ -50,7 +50,7 @@ export interface ObjectStore {
 /** `name`: that of an earlier attempt, whose outcome is unknown. */
 export type PutState = { name?: string };
 
-/** Prepares an object that is visible only after the job has succeeded. */
+/** Prepares an object that is visible only after the job has succeeded. It can free each part of `bytes`. */
 export type Stage = (target: string, bytes: AsyncIterable<Uint8Array>) => Promise<Staged>;
 export type Staged = { commit(): Promise<void>; discard(): Promise<void> };
 

@@ -85,7 +85,7 @@ export class OpenObjects {
   }
 
   #read(object: OpenObject): AsyncGenerator<Part> {
-    return unpackParts(this.#spool.read(object));
+    return unpackParts(this.#spool.read(object), (parts) => this.#spool.release(parts));
   }
 
   #pack(object: OpenObject): void {

@@ -1,7 +1,7 @@
 /** Bytes that wait for a short time: in memory at first, then in a file without a name. */
 import { Buffer } from "node:buffer";
 import { Semaphore } from "../../base/concurrency.ts";
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { freeBytes, STEP_LIMITS } from "../../base/mod.ts";
 import { append, readFrom } from "../files/line_file.ts";
 import { cannotWriteTemporary, openTemporaryFile } from "../files/temporary_file.ts";
 
@@ -13,6 +13,8 @@ const EXTENT_BYTES = 256 * 1024;
 export class Spool<Key> {
   readonly #sequences = new Map<Key, { readonly extents: Extent[]; readonly parts: Buffer[] }>();
   readonly #turn = new Semaphore(1);
+  /** The bytes that have one user: the spool, or the reader that got them from the file. */
+  readonly #unshared = new WeakSet<Buffer>();
   #file: Deno.FsFile | undefined;
   #fileBytes = 0;
   #memoryBytes = 0;
@@ -20,7 +22,9 @@ export class Spool<Key> {
   /** `folder`: that for temporary files by default. */
   constructor(private readonly folder: string | undefined) {}
 
+  /** The caller must not use the bytes again. */
   add(key: Key, bytes: Buffer): void {
+    this.#unshared.add(bytes);
     const sequence = this.#sequences.get(key) ?? { extents: [], parts: [] };
     this.#sequences.set(key, sequence);
     sequence.parts.push(bytes);
@@ -44,7 +48,8 @@ export class Spool<Key> {
           const bytes = count === 1 ? parts[0] as Buffer : Buffer.concat(parts.slice(0, count));
           file.seekSync(this.#fileBytes, Deno.SeekMode.Start);
           await append(file, bytes).catch(cannotWriteTemporary(this.folder));
-          parts.splice(0, count);
+          for (const part of parts.splice(0, count)) this.release(part);
+          if (count > 1) freeBytes(bytes);
           extents.push({ at: this.#fileBytes, length });
           this.#fileBytes += length;
           this.#memoryBytes -= length;
@@ -58,6 +63,7 @@ export class Spool<Key> {
     const { extents = [], parts = [] } = this.#sequences.get(key) ?? {};
     const written = [...extents];
     const waiting = [...parts];
+    for (const part of waiting) this.#unshared.delete(part);
     let next = written[0] && this.#readExtent(written[0]);
     for (let i = 1; next !== undefined; i++) {
       const bytes = await next;
@@ -67,6 +73,11 @@ export class Spool<Key> {
       yield bytes;
     }
     yield* waiting;
+  }
+
+  /** Frees a result of `read` that the caller no longer needs, unless the spool does. */
+  release(bytes: Buffer): void {
+    if (this.#unshared.delete(bytes)) freeBytes(bytes);
   }
 
   close(): Promise<void> {
@@ -80,6 +91,8 @@ export class Spool<Key> {
   async #readExtent({ at, length }: Extent): Promise<Buffer> {
     const bytes = await this.#turn.run(() => readFrom(this.#file!, at, length));
     if (bytes.length < length) throw new Error("a temporary file was cut");
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const extent = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#unshared.add(extent);
+    return extent;
   }
 }

@@ -1,10 +1,9 @@
 /** Writes the pages of a column of scalars, with the bytes that the library would write. */
-import { Buffer } from "node:buffer";
 import type { SchemaElement } from "hyparquet";
 import { ByteWriter, type ParquetWriter } from "hyparquet-writer";
 import { writePageHeader } from "hyparquet-writer/src/datapage.js";
 import { writeRleBitPackedHybrid } from "hyparquet-writer/src/encoding.js";
-import { NO_BYTES } from "../../base/mod.ts";
+import { freeBytes, NO_BYTES } from "../../base/mod.ts";
 import type { Dictionary } from "./dictionary.ts";
 import type { PlainValues } from "./plain_values.ts";
 
@@ -58,6 +57,7 @@ export function writeChunk(file: ParquetWriter, content: ChunkContent): ColumnCh
         is_compressed: true,
       },
     });
+    freeBytes(definitions);
   }
   const metadata: ColumnMetaData = {
     type: element.type!,
@@ -111,8 +111,7 @@ function writeDictionary(
   values: PlainValues,
   { entries }: Dictionary,
 ): number {
-  const data = Buffer.concat(entries.map((index) => values.encoded(index, index + 1)));
-  return writePage(file, NO_BYTES, data, {
+  return writePage(file, NO_BYTES, values.pick(entries), {
     type: "DICTIONARY_PAGE",
     dictionary_page_header: { num_values: entries.length, encoding: "PLAIN" },
   });

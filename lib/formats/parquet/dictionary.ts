@@ -1,4 +1,5 @@
 /** Whether a column gets a dictionary. The rules are those of the library, which writes the nested columns. */
+import { freeBytes } from "../../base/mod.ts";
 import type { PlainValues } from "./plain_values.ts";
 
 export type Dictionary = {
@@ -9,6 +10,7 @@ export type Dictionary = {
 };
 
 const SAMPLE_ROWS = 1_000;
+const FIRST_SLOTS = 4_096;
 /** Values can be made to collide. Beyond so many probes per value, the column does without a dictionary. */
 const MAX_PROBES = 64;
 
@@ -33,7 +35,9 @@ export function findDictionary(
   let plainSize = 0;
   for (let i = 0; i < indexes.length; i++) plainSize += sizes[indexes[i]!]!;
   const indexSize = Math.ceil(values.count * Math.ceil(Math.log2(entries.length)) / 8);
-  return 2 * (sizeOf(entries) + indexSize) > plainSize ? undefined : dictionary;
+  if (2 * (sizeOf(entries) + indexSize) <= plainSize) return dictionary;
+  freeBytes(indexes);
+  return undefined;
 }
 
 function isVaried(values: PlainValues, rows: Int32Array): boolean {
@@ -57,9 +61,9 @@ function distinctIn(
   some: readonly number[] | undefined,
 ): Dictionary | undefined {
   const count = some?.length ?? values.count;
-  const mask = 2 ** (33 - Math.clz32(count)) - 1;
-  // Each slot has the number of an entry plus 1.
-  const slots = new Uint32Array(mask + 1);
+  // Each slot has the number of an entry plus 1. A table that grows with the entries mostly fits the CPU's cache.
+  let slots: Int32Array = new Int32Array(FIRST_SLOTS);
+  let mask = FIRST_SLOTS - 1;
   const indexes = new Uint32Array(count);
   const entries: number[] = [];
   let probesLeft = MAX_PROBES * count;
@@ -76,6 +80,22 @@ function distinctIn(
       slot = slot + 1 & mask;
     }
     indexes[i] = (slots[slot] ||= entries.push(index)) - 1;
+    if (4 * entries.length <= mask) continue;
+    freeBytes(slots);
+    slots = toSlots(values, entries, 4 * (mask + 1));
+    mask = slots.length - 1;
   }
+  freeBytes(slots);
   return { entries, indexes };
+}
+
+/** `count` is a power of 2. */
+function toSlots(values: PlainValues, entries: readonly number[], count: number): Int32Array {
+  const slots = new Int32Array(count);
+  for (let i = 0; i < entries.length; i++) {
+    let slot = values.hashAt(entries[i] as number) & count - 1;
+    while (slots[slot] !== 0) slot = slot + 1 & count - 1;
+    slots[slot] = i + 1;
+  }
+  return slots;
 }

@@ -1,6 +1,7 @@
 /** A column of scalars in a row group. Its values wait as bytes; the library would need several objects for each. */
 import type { SchemaElement } from "hyparquet";
 import type { ParquetWriter } from "hyparquet-writer";
+import { freeBytes } from "../../base/mod.ts";
 import { type CellRows, NULL_CELL } from "../../model/record/mod.ts";
 import type { ScalarType } from "../../model/values/mod.ts";
 import { type ColumnChunk, type Statistics, writeChunk } from "./chunk_writer.ts";
@@ -94,6 +95,7 @@ export class FlatColumn implements GroupColumn {
       : findDictionary(values, rows, element.converted_type === "UTF8");
     const statistics = this.#statistics(dictionary?.entries);
     const chunk = writeChunk(writer, { element, values, rows, dictionary, statistics });
+    if (dictionary !== undefined) freeBytes(dictionary.indexes);
     values.clear();
     this.#rowCount = 0;
     this.#min = this.#max = undefined;

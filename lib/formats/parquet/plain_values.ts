@@ -1,4 +1,5 @@
 /** The values of a column other than null, in the encoding PLAIN. */
+import { freeBytes } from "../../base/mod.ts";
 import { type CellRows, copyRange } from "../../model/record/mod.ts";
 
 const QUOTE = 0x22;
@@ -25,10 +26,10 @@ export class PlainValues {
     this.#hasWideText = false;
   }
 
-  /** Ends its use. V8 lets 64 MB of unused buffers gather. */
+  /** Ends its use. */
   free(): void {
-    this.#bytes.buffer.transfer(0);
-    this.#starts.buffer.transfer(0);
+    freeBytes(this.#bytes);
+    freeBytes(this.#starts);
   }
 
   /** Adds a value of a fixed size, which the caller sets in `view` at the returned place. */
@@ -86,6 +87,19 @@ export class PlainValues {
   /** The values from `from` up to and excluding `to`, as a page has them. Valid until the next change. */
   encoded(from: number, to: number): Uint8Array {
     return this.#bytes.subarray(this.#starts[from], this.#starts[to]);
+  }
+
+  /** A copy of some values, as a page has them. */
+  pick(indexes: readonly number[]): Uint8Array {
+    const starts = this.#starts;
+    const size = indexes.reduce((sum, index) => sum + starts[index + 1]! - starts[index]!, 0);
+    const picked = new Uint8Array(size);
+    const bytes = this.#bytes;
+    let at = 0;
+    for (const index of indexes) {
+      for (let i = starts[index]!; i < starts[index + 1]!; i++) picked[at++] = bytes[i] as number;
+    }
+    return picked;
   }
 
   /** A copy. */

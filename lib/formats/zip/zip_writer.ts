@@ -25,12 +25,14 @@ const LAST_BLOCK = Buffer.of(0x03, 0x00);
 /** Each part is packed alone and ends on a byte, so that the results can be joined. */
 const JOINABLE = { level: 4, finishFlush: constants.Z_SYNC_FLUSH };
 
+/** The caller can free each result. */
 export async function* writeZip(parts: Iterable<ZipPart>): AsyncGenerator<Uint8Array> {
   const directory: Buffer[] = [];
   let at = 0;
   for (const { name, content } of parts) {
     const sizes: Sizes = { checksum: 0, packedBytes: 0, bytes: 0 };
     const header = Buffer.concat([uint32(0x04034b50), describe(name, sizes), Buffer.from(name)]);
+    const headerBytes = header.length;
     yield header;
     for await (const bytes of content) {
       if (bytes.length === 0) continue;
@@ -52,7 +54,7 @@ export async function* writeZip(parts: Iterable<ZipPart>): AsyncGenerator<Uint8A
       uint32(0, at),
       Buffer.from(name),
     ]));
-    at += header.length + sizes.packedBytes + descriptor.length;
+    at += headerBytes + sizes.packedBytes + descriptor.length;
   }
   const entries = Buffer.concat(directory);
   const counts = uint16(0, 0, directory.length, directory.length);

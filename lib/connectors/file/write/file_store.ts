@@ -1,4 +1,5 @@
 /** Local files that appear whole or not at all. */
+import { freeBytes } from "../../../base/mod.ts";
 import { adviceOf } from "../../../steps/advice.ts";
 import { basename, dirname, join, looseKey, readRealPath } from "../../../base/paths/mod.ts";
 import { hash } from "node:crypto";
@@ -215,7 +216,7 @@ async function writeDurably(file: Deno.FsFile, bytes: AsyncIterable<Uint8Array>)
   try {
     for await (const part of bytes) {
       await writing;
-      writing = append(file, part);
+      writing = append(file, part).then(() => freeBytes(part));
       writing.catch(() => {});
     }
   } finally {
