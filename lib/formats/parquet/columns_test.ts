@@ -7,6 +7,7 @@ import { typedRecord } from "../../steps/fixtures_test.ts";
 import { MissingFields } from "../../steps/missing_fields.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { PermanentError } from "../../steps/step.ts";
+import { jsonOfRows } from "../block_reader.ts";
 import type { ReadableFile } from "../input.ts";
 import { openParquet } from "./read.ts";
 import { ParquetEncoder } from "./write.ts";

@@ -48,7 +48,7 @@ export type BulkRows = {
   readonly shape?: Shape;
   /** About how much larger a payload is than its range. */
   readonly addedBytesAt: (index: number) => number;
-  readonly payloadAt: (index: number) => string;
+  readonly payloadAt: (index: number) => Utf8Text;
 };
 
 /** Payloads as ranges of one buffer. */
@@ -167,7 +167,8 @@ export class SourceBatch implements Iterable<SourceRecord> {
       const payload = this.payloadAt(index);
       return isUtf8(payload) ? Utf8Text.ofBytes(payload) : undefined;
     }
-    const { content, ranges } = this.parts.payloads;
+    const { content, ranges, bulk } = this.parts.payloads;
+    if (bulk !== undefined) return bulk.payloadAt(index);
     if (typeof content === "string") return Utf8Text.of(this.textAt(index));
     return this.#content.part(ranges[2 * index] as number, ranges[2 * index + 1] as number);
   }
@@ -175,7 +176,7 @@ export class SourceBatch implements Iterable<SourceRecord> {
   /** Throws ConveyorError if the payload is not UTF-8. */
   textAt(index: number): string {
     const { toRow, bulk, others } = this.parts.payloads;
-    if (bulk !== undefined) return bulk.payloadAt(index);
+    if (bulk !== undefined) return bulk.payloadAt(index).toString();
     const other = others?.get(index);
     if (other !== undefined) return decodeString(other);
     return toRow ? joinRow(toRow(this.#rangeAt(index))) : this.#rangeAt(index);
@@ -185,7 +186,8 @@ export class SourceBatch implements Iterable<SourceRecord> {
     const { ranges, toRow, bulk, others } = this.parts.payloads;
     const other = others?.get(index);
     if (other !== undefined) return other;
-    if ((toRow ?? bulk) !== undefined) return Buffer.from(this.textAt(index));
+    if (bulk !== undefined) return bulk.payloadAt(index).toBytes();
+    if (toRow !== undefined) return Buffer.from(this.textAt(index));
     return this.#content.bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
   }
 

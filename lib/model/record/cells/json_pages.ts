@@ -1,15 +1,15 @@
 /** The rows of a table become JSON a page at a time, so that a look at one record costs little. */
 import { DELIVERY_LIMITS } from "../../../base/mod.ts";
+import { Utf8Text } from "../bytes/utf8_text.ts";
 import type { CellRows } from "./cell_rows.ts";
-import { measureJson, toJsonLines } from "./json_lines.ts";
+import { toJsonLines } from "./json_lines.ts";
 
 export const PAGE_ROWS = 32;
-const KEPT_CHARS = 1.25 * DELIVERY_LIMITS.batchBytes;
-const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
+const KEPT_BYTES = 1.25 * DELIVERY_LIMITS.batchBytes;
 
-/** A sink reads a record several times. A string for each would cost the collector more. */
+/** A sink reads a record several times. A buffer for each would cost the collector more. */
 export type JsonPage = {
-  readonly payloads: string;
+  readonly payloads: Utf8Text;
   /** After a 0, the end of each payload, after its LF. */
   readonly payloadEnds: readonly number[];
 };
@@ -19,15 +19,15 @@ type Pages = (JsonPage | undefined)[];
 /** Keeps the pages of about one call. Their batches stay until they are committed, which is much longer. */
 export class RecentPages {
   readonly #places: { readonly pages: Pages; readonly at: number }[] = [];
-  #chars = 0;
+  #bytes = 0;
 
   keep<Page extends JsonPage>(page: Page, pages: Pages, at: number): Page {
-    for (let oldest; this.#chars > KEPT_CHARS && (oldest = this.#places.shift());) {
-      this.#chars -= oldest.pages[oldest.at]?.payloads.length ?? 0;
+    for (let oldest; this.#bytes > KEPT_BYTES && (oldest = this.#places.shift());) {
+      this.#bytes -= oldest.pages[oldest.at]?.payloads.size ?? 0;
       oldest.pages[oldest.at] = undefined;
     }
     this.#places.push({ pages, at });
-    this.#chars += page.payloads.length;
+    this.#bytes += page.payloads.size;
     return pages[at] = page;
   }
 }
@@ -52,18 +52,14 @@ export class JsonPages<Page extends JsonPage> {
     return this.#pages[at] ?? this.recent.keep(this.toPage(first, end), this.#pages, at);
   }
 
-  payloadAt(index: number): string {
+  payloadAt(index: number): Utf8Text {
     const { payloads, payloadEnds } = this.pageOf(index);
-    return payloads.slice(payloadEnds[index % PAGE_ROWS], payloadEnds[index % PAGE_ROWS + 1]! - 1);
+    return payloads.part(payloadEnds[index % PAGE_ROWS]!, payloadEnds[index % PAGE_ROWS + 1]! - 1);
   }
 }
 
 export function toJsonPage(rows: CellRows): JsonPage {
   const payloadEnds = [0];
-  const { written } = toJsonLines(rows, payloadEnds);
-  const payloads = DECODER.decode(written);
-  if (payloads.length !== written.length) {
-    measureJson(rows).forEach((length, i) => payloadEnds[i + 1] = payloadEnds[i]! + length + 1);
-  }
-  return { payloads, payloadEnds };
+  const { bytes, size } = toJsonLines(rows, payloadEnds);
+  return { payloads: Utf8Text.ofBytes(bytes.slice(0, size)), payloadEnds };
 }

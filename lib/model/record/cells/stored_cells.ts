@@ -1,4 +1,5 @@
 /** Cells that wait in a batch, for a source that has no lines to make them of. */
+import type { Utf8Text } from "../bytes/utf8_text.ts";
 import type { CellStore } from "./cell_reader.ts";
 import { CellRows, hasSameNames, type RowForm } from "./cell_rows.ts";
 import { measureJson } from "./json_lines.ts";
@@ -8,7 +9,7 @@ import { type JsonPage, JsonPages, type RecentPages, toJsonPage } from "./json_p
 type CellPayloads = {
   readonly content: Uint8Array;
   readonly ranges: Uint32Array;
-  readonly bulk: { addedBytesAt(index: number): number; payloadAt(index: number): string };
+  readonly bulk: { addedBytesAt(index: number): number; payloadAt(index: number): Utf8Text };
   readonly cells: CellStore | undefined;
 };
 
@@ -44,7 +45,7 @@ export class StoredCells {
 
   /** The payload of each row. */
   toJson(): string[] {
-    return this.#toPage(0, this.length).payloads.split("\n", this.length);
+    return this.#toPage(0, this.length).payloads.toString().split("\n", this.length);
   }
 
   /** `form`: that in which sinks get the cells. With none or with other names, they get records. */
