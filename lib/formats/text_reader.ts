@@ -24,6 +24,12 @@ import { openText, readFrom, type TextStream } from "./text_stream.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 
 const READ_BYTES = STEP_LIMITS.pushBytes / 4;
+/**
+ * A first pass learns from the records that its pattern does not match, so it gets a new one after so many. Each new
+ * pattern must be compiled, so the interval grows.
+ */
+const RENEW_RECORDS = 128;
+const RENEW_FACTOR = 4;
 const TAIL_BYTES = 8 * 1_024;
 const MAX_KEPT_BYTES = 4 * STEP_LIMITS.sourceRecordBytes;
 /** A longer match could overflow the stack. */
@@ -290,7 +296,9 @@ export class TextReader implements RecordReader {
     const from = this.#mark;
     const { plain, label } = format;
     const records = new FileRecords(text, from, plain, label);
-    const pattern = ending === "limit" ? undefined : plain?.pattern;
+    let pattern = ending === "limit" ? undefined : plain?.pattern;
+    let cutCount = 0;
+    let renewAt = RENEW_RECORDS;
     let [at, lineBreaks] = [0, from.lineBreaks];
     this.waitsFor = "";
     // A record of CSV repeats the names of the header, so it can be much larger than its row.
@@ -343,6 +351,10 @@ export class TextReader implements RecordReader {
       }
       // The limit concerns the first record only.
       if (ending === "limit") break;
+      if (++cutCount === renewAt) {
+        pattern = format.plain?.pattern;
+        renewAt *= RENEW_FACTOR;
+      }
     }
     if (format.findFooter !== undefined) this.#keepTail(at);
     this.#advance(at, lineBreaks - from.lineBreaks);
