@@ -4,6 +4,7 @@ import {
   isSameNumber,
   parseDecimal,
   parseInteger,
+  PLAIN_FRACTION,
   type ScalarType,
   SHORT_INTEGER,
 } from "../../model/values/mod.ts";
@@ -46,7 +47,6 @@ export const NO_DECIMALS: Numbers = {
 const DECIMAL_SCALE = 9;
 /** Every number with so many digits survives as a double. */
 const DOUBLE_DIGITS = 15;
-const SHORT_FRACTION = /^-?\d+\.\d+$/;
 
 export function typeOfNumbers(
   { areIntegers, areDoubles, fallback, whole, scale }: Numbers,
@@ -71,9 +71,12 @@ function withExactNumber(before: Numbers, json: string): Numbers | undefined {
   if (json.length <= Math.min(before.whole, DOUBLE_DIGITS) && SHORT_INTEGER.test(json)) {
     return before;
   }
-  if (!before.areIntegers && json.length <= DOUBLE_DIGITS && SHORT_FRACTION.test(json)) {
+  if (!before.areIntegers && PLAIN_FRACTION.test(json)) {
     const point = json.indexOf(".");
-    if (point <= before.whole && json.length - point - 1 <= before.scale) return before;
+    const fits = point <= before.whole && json.length - point - 1 <= before.scale;
+    const keepsDoubles = json.length <= DOUBLE_DIGITS || !before.areDoubles ||
+      `${Number(json)}` === json;
+    if (fits && keepsDoubles) return before;
   }
   const number = parseDecimal(json);
   if (number === undefined) {

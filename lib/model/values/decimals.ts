@@ -6,6 +6,7 @@ const DECIMAL = /^\s*([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?\s*$/;
 const CODE = /^"\s*(\+|0\d)/;
 /** A double has each of them exactly. */
 export const SHORT_INTEGER = /^-?\d{1,15}$/;
+export const PLAIN_FRACTION = /^-?\d+\.\d+$/;
 /** No system has larger decimals, and a power of ten takes time to compute. */
 export const MAX_DIGITS = 1_000;
 /** Of the largest unsigned integer of 64 bits. */
@@ -54,6 +55,11 @@ export function unscaledOf(
   scale: number,
   precision: number = MAX_DIGITS,
 ): bigint | undefined {
+  // Most texts fit as they are written, and need no search for their zeros.
+  const point = PLAIN_FRACTION.test(text) ? text.indexOf(".") : -1;
+  if (point > 0 && text.length - point - 1 <= scale && point + scale <= precision) {
+    return BigInt(text.slice(0, point) + text.slice(point + 1).padEnd(scale, "0"));
+  }
   const decimal = parseDecimal(text);
   if (decimal === undefined) return undefined;
   const { sign, digits, exponent } = decimal;

@@ -11,6 +11,7 @@ import {
   type ScalarType,
   typeName,
   widen,
+  unscaledOf,
 } from "./mod.ts";
 
 const typeOf = (name: string) => parseType(name) as ScalarType;
@@ -183,6 +184,17 @@ Deno.test("a timestamp in the usual form has the value that it has with a space"
     for (const text of dates.flatMap((date) => clocks.map((clock) => `${date}T${clock}`))) {
       for (const json of ["", "Z", "+00:00"].map((zone) => `"${text}${zone}"`)) {
         assert.equal(parse(json), parse(json.replace("T", " ")), `${name} ${json}`);
+      }
+    }
+  }
+});
+
+Deno.test("a plain fraction has the unscaled value of the same number with an exponent", () => {
+  const texts = ["0.0", "-0.00", "1.5", "-0.05", "007.10", "999.99", "10.357019999999999"];
+  for (const text of texts) {
+    for (const scale of [0, 1, 2, 16]) {
+      for (const precision of [2, 4, 5, 18, 38]) {
+        assert.equal(unscaledOf(text, scale, precision), unscaledOf(`${text}e0`, scale, precision));
       }
     }
   }
