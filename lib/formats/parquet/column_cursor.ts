@@ -1,11 +1,14 @@
 /** A position in the pages of a column. */
 import type { CellRows } from "../../model/record/mod.ts";
 import { GroupError } from "./group_error.ts";
-import type { Column } from "./page_values.ts";
+import { type Column, NO_LEVELS } from "./page_values.ts";
 import type { ChunkPages, Page } from "./pages.ts";
 
 export class ColumnCursor {
   #page: Page | undefined;
+  /** Those of the page. Each value needs them, and a field is read faster. */
+  #definitions = NO_LEVELS;
+  #count = 0;
   #at = 0;
   #valueAt = 0;
   #next: Page[] = [];
@@ -16,8 +19,8 @@ export class ColumnCursor {
   constructor(readonly column: Column) {}
 
   open(pages: ChunkPages): void {
-    this.#page = undefined;
     this.#next = [];
+    this.#turnPage();
     this.#pages = pages;
     this.#rowStarts = 0;
   }
@@ -53,8 +56,7 @@ export class ColumnCursor {
   }
 
   get definition(): number {
-    // A read beyond the end of an array is slow.
-    return this.column.definition === 0 ? 0 : this.#page?.definitions[this.#at] ?? 0;
+    return this.#at < this.#definitions.length ? this.#definitions[this.#at] as number : 0;
   }
 
   /** 0 at the end. */
@@ -63,7 +65,7 @@ export class ColumnCursor {
   }
 
   skip(): void {
-    if (++this.#at >= (this.#page?.count ?? 0)) this.#turnPage();
+    if (++this.#at >= this.#count) this.#turnPage();
   }
 
   skipRow(): void {
@@ -84,7 +86,9 @@ export class ColumnCursor {
   }
 
   #turnPage(): void {
-    this.#page = this.#next.shift();
+    const page = this.#page = this.#next.shift();
+    this.#definitions = page?.definitions ?? NO_LEVELS;
+    this.#count = page?.count ?? 0;
     this.#at = this.#valueAt = 0;
   }
 }

@@ -30,7 +30,7 @@ export type PageValues = {
   readonly indexes: Uint32Array | undefined;
 };
 
-const NO_LEVELS = new Uint16Array();
+export const NO_LEVELS: Uint16Array = new Uint16Array();
 const LENGTH_BYTES = 4;
 /** Four bytes of ASCII have none of these. */
 const HIGH_BITS = 0x80808080 | 0;

@@ -2,7 +2,7 @@
 import { Buffer, isAscii } from "node:buffer";
 import { quoteString } from "../json/json_text.ts";
 import type { Shape } from "../shape.ts";
-import { ByteOutput } from "../bytes/byte_output.ts";
+import { ByteOutput, copyRange } from "../bytes/byte_output.ts";
 
 /** A cell without bytes. */
 export const NULL_CELL = 0;
@@ -99,9 +99,10 @@ export class CellRows extends ByteOutput implements Disposable {
 
   /** Adds a copy of a cell of other rows. */
   addCell(source: CellRows, cell: number): void {
-    const end = source.ends[cell + 1] as number;
-    this.addRange(source, (source.ends[cell] as number) >> 3, end >> 3);
-    this.endCell((end & 7) as CellKind, this.size);
+    const start = source.startAt(cell);
+    const end = source.endAt(cell);
+    this.reserve(end - start);
+    this.endCell(source.kindAt(cell), copyRange(source.view, start, end, this.view, this.size));
   }
 
   /** Adds a cell with a valid JSON value. Returns false if that has a line break, or space around it. */
