@@ -1,7 +1,7 @@
 /** Writes cells, with the result that `writeRows` has for their records. */
 import type { DatabaseSync } from "node:sqlite";
-import { LITERAL_CELL, MARKED_CELL, PLAIN_CELL } from "../../model/record/mod.ts";
-import { readUnscaled } from "../../model/values/mod.ts";
+import { type CellRows, LITERAL_CELL, MARKED_CELL, PLAIN_CELL } from "../../model/record/mod.ts";
+import { readShortFloat, readUnscaled } from "../../model/values/mod.ts";
 import type { TableCells } from "../../databases/sql/write/bulk.ts";
 import { quoteName } from "../../databases/sql/column_types.ts";
 import type { Cell, Cells } from "../../databases/sql/dialect.ts";
@@ -82,21 +82,32 @@ function readerOf(
   const place = places.get(column) as number;
   const keepsText = check === undefined &&
     (column.affinity === "text" || column.affinity === "none");
-  const takesIntegers = check === undefined && column.affinity === "numeric";
+  const takesNumbers = check === undefined && column.affinity !== "text";
   return (first) => {
     const cell = first + place;
     const kind = rows.kindAt(cell);
     if (keepsText && (kind === PLAIN_CELL || kind === MARKED_CELL)) {
       return fromField(rows.textAt(cell), field, column, blobs);
     }
-    const integer = takesIntegers && kind === LITERAL_CELL
-      ? readUnscaled(rows.bytes, rows.startAt(cell), rows.endAt(cell), 0, false)
-      : NaN;
-    // The driver binds a number as a float, which a view does not convert.
-    if (!Number.isNaN(integer)) return BigInt(integer);
+    const number = takesNumbers && kind === LITERAL_CELL
+      ? readNumber(rows, cell, column)
+      : undefined;
+    if (number !== undefined) return number;
     const json = rows.jsonAt(cell);
     return fromField(toValue(check ? check(json) : json, column), field, column, blobs);
   };
+}
+
+/** Returns what `toValue` has for a number of up to 15 digits. Undefined if the cell needs that function. */
+function readNumber(rows: CellRows, cell: number, { affinity }: SqliteColumn): Value | undefined {
+  const start = rows.startAt(cell);
+  const end = rows.endAt(cell);
+  const integer = readUnscaled(rows.bytes, start, end, 0, false);
+  // The driver binds a number as a float, which a view does not convert.
+  if (!Number.isNaN(integer)) return affinity === "real" ? integer : BigInt(integer);
+  const float = readShortFloat(rows.bytes, start, end);
+  // With the affinity of numbers, `2.0` is an integer.
+  return Number.isNaN(float) || Number.isInteger(float) ? undefined : float;
 }
 
 /** A foreign key is checked at the end of a statement, and a trigger or a default can tell statements apart. */

@@ -3,6 +3,7 @@ import { type CellRows, LITERAL_CELL, MARKED_CELL, PLAIN_CELL } from "../../mode
 import {
   POWERS_OF_TEN,
   readDays,
+  readShortFloat,
   readTimestamp,
   readUnscaled,
   type ScalarType,
@@ -22,8 +23,6 @@ type Range = {
   readonly above: number;
 };
 
-/** A float with at most so many digits after the point is usual. */
-const FLOAT_SCALE = 6;
 const NONE: ReadCell = () => NaN;
 
 export function isStringCell(rows: CellRows, cell: number): boolean {
@@ -37,16 +36,12 @@ export function cellReaderOf(type: ScalarType): ReadCell {
     case "integer":
     case "decimal":
       return numberReader(rangeOfType(type));
-    case "float": {
-      const read = numberReader({
-        scale: FLOAT_SCALE,
-        allowsPoint: true,
-        below: -Infinity,
-        above: Infinity,
-      });
-      // The quotient of two exact doubles is the nearest one.
-      return type.bits === 64 ? (rows, cell) => read(rows, cell) / powerOf(FLOAT_SCALE) : NONE;
-    }
+    case "float":
+      if (type.bits !== 64) return NONE;
+      return (rows, cell) =>
+        rows.kindAt(cell) === LITERAL_CELL
+          ? readShortFloat(rows.bytes, rows.startAt(cell), rows.endAt(cell))
+          : NaN;
     case "date":
       return (rows, cell) =>
         rows.kindAt(cell) === PLAIN_CELL
@@ -83,7 +78,7 @@ function readerOfKnown(column: Leaf): ReadCell {
 
 function rangeOfType(type: ScalarType & { readonly kind: "integer" | "decimal" }): Range {
   if (type.kind === "decimal") {
-    const limit = powerOf(type.precision ?? 0);
+    const limit = 10 ** (type.precision ?? 0);
     return { scale: type.scale ?? 0, allowsPoint: true, below: -limit, above: limit };
   }
   const limit = 2 ** (type.isSigned ? type.bits - 1 : type.bits);

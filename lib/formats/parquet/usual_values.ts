@@ -7,7 +7,7 @@ import {
   LITERAL_CELL,
   PLAIN_CELL,
 } from "../../model/record/mod.ts";
-import { dateOf, POWERS_OF_TEN } from "../../model/values/mod.ts";
+import { dateOf, POWERS_OF_TEN, SHORT_FLOAT_SCALE } from "../../model/values/mod.ts";
 import { MAX_INT32 } from "./scalars.ts";
 
 /** Adds the cell of the JSON that `LeafType.toJson` has for the value. Returns false, and adds nothing, for an unusual one. */
@@ -22,8 +22,6 @@ const COLON = 0x3a;
 const CAPITAL_T = 0x54;
 const CAPITAL_Z = 0x5a;
 const DAY_SECONDS = 86_400;
-/** A double with at most so many digits after the point is usual. A smaller one than their unit has an exponent. */
-const FLOAT_SCALE = 6;
 
 export function usualWriterOf(element: SchemaElement, type: FieldType): WriteUsual | undefined {
   if (element.type === "DOUBLE") return writeDouble;
@@ -60,12 +58,12 @@ function decimalWriter(scale: number): WriteNumber | undefined {
 
 /** A decimal of up to 15 digits is the shortest text of the double that is nearest to it. */
 function writeDouble(value: unknown, rows: CellRows): boolean {
-  const unit = POWERS_OF_TEN[FLOAT_SCALE] as number;
+  const unit = POWERS_OF_TEN[SHORT_FLOAT_SCALE] as number;
   const unscaled = Math.round(value as number * unit);
   if (!(Math.abs(unscaled) < 1e15 && unscaled / unit === value) || Object.is(value, -0)) {
     return false;
   }
-  addFraction(rows, addWhole(rows, unscaled, unit), FLOAT_SCALE);
+  addFraction(rows, addWhole(rows, unscaled, unit), SHORT_FLOAT_SCALE);
   rows.endCell(LITERAL_CELL, rows.size);
   return true;
 }

@@ -14,6 +14,8 @@ export const POWERS_OF_TEN: readonly number[] = Array.from(
   { length: SHORT_DIGITS + 1 },
   (_, i) => Number(`1e${i}`),
 );
+/** A float with at most so many digits after the point is usual. A smaller one is printed with an exponent. */
+export const SHORT_FLOAT_SCALE = 6;
 /** 64 bits of nanoseconds reach these years, and a double has their microseconds. */
 const FIRST_YEAR = 1700;
 const LAST_YEAR = 2250;
@@ -44,6 +46,13 @@ export function readUnscaled(
   if (lacking > 0) value *= POWERS_OF_TEN[lacking] ?? NaN;
   if (!(value < 1e15) || (isNegative && value === 0)) return NaN;
   return isNegative ? -value : value;
+}
+
+/** Returns the double that is nearest to a JSON number with at most `SHORT_FLOAT_SCALE` digits after its point. */
+export function readShortFloat(bytes: Uint8Array, start: number, end: number): number {
+  // The quotient of two exact doubles is the nearest one.
+  return readUnscaled(bytes, start, end, SHORT_FLOAT_SCALE, true) /
+    POWERS_OF_TEN[SHORT_FLOAT_SCALE]!;
 }
 
 /** Returns the days since 1970 of a date such as `2026-03-01`. */
