@@ -1,9 +1,9 @@
 import { type Bench, format, percentile } from "./bench.ts";
-import { convertJob } from "./pipelines/copy/convert_job.ts";
+import { convertJob, convertNullJob, convertParquetJob } from "./pipelines/copy/convert_jobs.ts";
 import { exportCsvJob, exportJob, exportJsonJob } from "./pipelines/copy/export_jobs.ts";
 import { loadJob, loadParquetJob } from "./pipelines/copy/load_jobs.ts";
 import { mysqlTableJob } from "./pipelines/copy/mysql_table_job.ts";
-import { loadSqliteJob } from "./pipelines/copy/sqlite_job.ts";
+import { loadSqliteJob, loadSqliteNullJob } from "./pipelines/copy/sqlite_jobs.ts";
 import { tableJob } from "./pipelines/copy/table_job.ts";
 import { flattenJob, mixedJob, nestedJob, newKeysJob } from "./pipelines/event_jobs.ts";
 import { fileJob, pricesJob } from "./pipelines/file_job.ts";
@@ -76,7 +76,10 @@ const COPY_JOBS: readonly Job[] = [
   loadJob,
   loadParquetJob,
   convertJob,
+  convertNullJob,
+  convertParquetJob,
   loadSqliteJob,
+  loadSqliteNullJob,
   tableJob,
   mysqlTableJob,
 ];

@@ -161,6 +161,9 @@ Deno.test("task bench loads a file and exports a table", async () => {
   assert.equal(code, 0, stderr);
   assert.match(stdout, /^load +conveyor, no detection +[1-9]\d* +\d+\.\d+ x /m);
   assert.match(stdout, /^export +conveyor +[1-9]\d* +1\.00 x /m);
+  for (const job of ["convert_null", "convert_parquet", "load_sqlite_null"]) {
+    assert.match(stdout, new RegExp(`^${job} +conveyor +[1-9]`, "m"));
+  }
 });
 
 Deno.test("task bench lists the benchmarks if the name is unknown", async () => {

@@ -10,8 +10,8 @@ import {
   printerOf,
   type ScalarType,
   typeName,
-  widen,
   unscaledOf,
+  widen,
 } from "./mod.ts";
 
 const typeOf = (name: string) => parseType(name) as ScalarType;

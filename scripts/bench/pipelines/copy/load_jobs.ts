@@ -1,9 +1,8 @@
 /** A file into a new PostgreSQL table. */
 import { join } from "@std/path";
-import { PROGRAM } from "../../../program.ts";
 import { FIELDS, writeCsv } from "../csv_to_sql.ts";
 import type { Job } from "../job.ts";
-import { runMeasured } from "./measure.ts";
+import { writeParquet } from "./order_files.ts";
 import { psqlCopy, startDatabase, TABLE } from "./postgres.ts";
 import { conveyorCopy, peer, pgloader, sling } from "./programs.ts";
 import { checked, postgresTarget } from "./targets.ts";
@@ -45,9 +44,8 @@ export const loadParquetJob: Job = {
   title: "Parquet into a new PostgreSQL table",
   records: 1_000_000,
   async prepare(dir, count) {
-    const csv = await writeCsv(join(dir, "orders.csv"), count);
-    const input = join(dir, "orders.parquet");
-    await runMeasured([...PROGRAM.command, "copy", csv, input]);
+    const input = await writeParquet(dir, count);
+    const csv = join(dir, "orders.csv");
     const database = await startDatabase();
     const { url, client } = database;
     const psql = peer("psql \\copy from CSV", psqlCopy(url, "from", csv));
