@@ -7,6 +7,7 @@ import { typedRecord } from "../../steps/fixtures_test.ts";
 import { MissingFields } from "../../steps/missing_fields.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { PermanentError } from "../../steps/step.ts";
+import { jsonOfRows } from "../block_reader.ts";
 import type { ReadableFile } from "../input.ts";
 import { openParquet } from "./read.ts";
 import { ParquetEncoder } from "./write.ts";
@@ -39,7 +40,7 @@ async function oneFile(
   const { value: { rows, shape } } = await (await openParquet(file)).blocksFrom(0).next();
   const status = new StageNotices(systemClock);
   notices.report(status);
-  const values = rows.map((row: string) => row.slice('{"v":'.length, -1)).join(" ");
+  const values = jsonOfRows(rows).map((row) => row.slice('{"v":'.length, -1)).join(" ");
   return [typeName(shape.fields[0].type), values, ...errors, ...status.warnings];
 }
 

@@ -4,7 +4,7 @@ import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { decodeString } from "../../base/protobuf/mod.ts";
 import { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
 import { addCells } from "./cells/batch_cells.ts";
-import type { CellReader } from "./cells/cell_reader.ts";
+import type { CellReader, CellStore } from "./cells/cell_reader.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
 import { addObjects } from "./cells/object_cells.ts";
 import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
@@ -43,13 +43,13 @@ export type SourceDetails = {
   readonly error?: string | undefined;
 };
 
-/** Describes ranges that are the rows of a table, as lines of PostgreSQL's `COPY`. */
+/** Describes ranges that are the rows of a table: lines of PostgreSQL's `COPY`, or stored cells. */
 export type BulkRows = {
-  /** Of the table. */
-  readonly shape: Shape;
-  /** About how much larger a payload is than its line. */
-  readonly addedBytes: number;
-  readonly payloadAt: (index: number) => string;
+  /** Of the table, if they are lines. */
+  readonly shape?: Shape;
+  /** About how much larger a payload is than its range. */
+  readonly addedBytesAt: (index: number) => number;
+  readonly payloadAt: (index: number) => Utf8Text;
 };
 
 /** Payloads as ranges of one buffer. */
@@ -68,7 +68,7 @@ export type Payloads = {
   readonly toRow?: ((text: string) => TextRow) | undefined;
   readonly bulk?: BulkRows | undefined;
   /** Set if the source knows its columns. The payloads in `others` must then be valid JSON, or dead letters. */
-  readonly cells?: CellReader | undefined;
+  readonly cells?: CellReader | CellStore | undefined;
   /** Payloads that replace their range, by index. */
   readonly others?: ReadonlyMap<number, Uint8Array> | undefined;
 };
@@ -143,13 +143,15 @@ export class SourceBatch implements Iterable<SourceRecord> {
   sizeAt(index: number): number {
     const { ranges, others, bulk } = this.parts.payloads;
     return others?.get(index)?.length ??
-      (ranges[2 * index + 1] as number) - (ranges[2 * index] as number) + (bulk?.addedBytes ?? 0);
+      (ranges[2 * index + 1] as number) - (ranges[2 * index] as number) +
+        (bulk?.addedBytesAt(index) ?? 0);
   }
 
   /** Whether `textAt` cannot fail. */
   hasTextAt(index: number): boolean {
-    const { content, isUtf8 = false, toRow, others } = this.parts.payloads;
-    return (typeof content === "string" || isUtf8 || toRow !== undefined) && !others?.has(index);
+    const { content, isUtf8 = false, toRow, bulk, others } = this.parts.payloads;
+    return (typeof content === "string" || isUtf8 || (toRow ?? bulk) !== undefined) &&
+      !others?.has(index);
   }
 
   /** Undefined unless the source has read the record as fields. */
@@ -166,7 +168,8 @@ export class SourceBatch implements Iterable<SourceRecord> {
       const payload = this.payloadAt(index);
       return isUtf8(payload) ? Utf8Text.ofBytes(payload) : undefined;
     }
-    const { content, ranges } = this.parts.payloads;
+    const { content, ranges, bulk } = this.parts.payloads;
+    if (bulk !== undefined) return bulk.payloadAt(index);
     if (typeof content === "string") return Utf8Text.of(this.textAt(index));
     return this.#content.part(ranges[2 * index] as number, ranges[2 * index + 1] as number);
   }
@@ -174,7 +177,7 @@ export class SourceBatch implements Iterable<SourceRecord> {
   /** Throws ConveyorError if the payload is not UTF-8. */
   textAt(index: number): string {
     const { toRow, bulk, others } = this.parts.payloads;
-    if (bulk !== undefined) return bulk.payloadAt(index);
+    if (bulk !== undefined) return bulk.payloadAt(index).toString();
     const other = others?.get(index);
     if (other !== undefined) return decodeString(other);
     return toRow ? joinRow(toRow(this.#rangeAt(index))) : this.#rangeAt(index);
@@ -184,7 +187,8 @@ export class SourceBatch implements Iterable<SourceRecord> {
     const { ranges, toRow, bulk, others } = this.parts.payloads;
     const other = others?.get(index);
     if (other !== undefined) return other;
-    if ((toRow ?? bulk) !== undefined) return Buffer.from(this.textAt(index));
+    if (bulk !== undefined) return bulk.payloadAt(index).toBytes();
+    if (toRow !== undefined) return Buffer.from(this.textAt(index));
     return this.#content.bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
   }
 

@@ -2,7 +2,7 @@
 import { Buffer, isAscii } from "node:buffer";
 import { quoteString } from "../json/json_text.ts";
 import type { Shape } from "../shape.ts";
-import { ByteOutput } from "../bytes/byte_output.ts";
+import { ByteOutput, copyRange } from "../bytes/byte_output.ts";
 
 /** A cell without bytes. */
 export const NULL_CELL = 0;
@@ -16,6 +16,9 @@ export const MARKED_CELL = 3;
 export const JSON_CELL = 4;
 
 export type CellKind = 0 | 1 | 2 | 3 | 4;
+
+/** The bytes of all cells together must stay below this, since an end shares 32 bits with a kind. */
+export const MAX_CELL_BYTES: number = 2 ** 28;
 
 /** 1 for the bytes that a format escapes, or that end a value in one. */
 export const SPECIAL_BYTES: Uint8Array = new Uint8Array(256).fill(1, 0, 0x20);
@@ -34,6 +37,10 @@ export type RowForm = {
   /** The rows can come from several tables of a source. */
   readonly mixesTables?: true;
 };
+
+export function hasSameNames({ names }: RowForm, other: RowForm): boolean {
+  return names.length === other.names.length && names.every((name, i) => name === other.names[i]);
+}
 
 const NO_FORM: RowForm = { names: [], shape: undefined };
 const QUOTE = 0x22;
@@ -71,18 +78,16 @@ export class CellRows extends ByteOutput implements Disposable {
   admit(form: RowForm): boolean {
     if (this.rowCount === 0) this.form = form;
     if (this.form.mixesTables !== form.mixesTables) return false;
-    const { names, shape } = this.form;
-    return this.form === form || (shape === form.shape && names.length === form.names.length &&
-      names.every((name, i) => name === form.names[i]));
+    return this.form === form || (this.form.shape === form.shape && hasSameNames(this.form, form));
   }
 
-  /** Call before the cells of each row. */
-  startRow(): void {
-    const needed = this.cellCount + this.form.names.length + 1;
+  /** Call before the cells of each row, or of `count` rows. */
+  startRow(count = 1): void {
+    const needed = this.cellCount + count * this.form.names.length + 1;
     if (needed > this.ends.length) {
       this.ends = new Int32Array(this.ends.buffer.transfer(8 * needed));
     }
-    this.rowCount++;
+    this.rowCount += count;
     this.#chars = this.#isAscii = undefined;
   }
 
@@ -92,6 +97,20 @@ export class CellRows extends ByteOutput implements Disposable {
     this.ends[++this.cellCount] = end << 3 | kind;
   }
 
+  /** Ends the cell of a string whose content was written up to `size`. */
+  endString(): void {
+    const start = this.startAt(this.cellCount);
+    this.endCell(this.#hasSpecial(start) ? MARKED_CELL : PLAIN_CELL, this.size);
+  }
+
+  /** Adds a copy of a cell of other rows. */
+  addCell(source: CellRows, cell: number): void {
+    const start = source.startAt(cell);
+    const end = source.endAt(cell);
+    this.reserve(end - start);
+    this.endCell(source.kindAt(cell), copyRange(source.view, start, end, this.view, this.size));
+  }
+
   /** Adds a cell with a valid JSON value. Returns false if that has a line break, or space around it. */
   addJson(json: string): boolean {
     const start = this.size;
@@ -99,7 +118,7 @@ export class CellRows extends ByteOutput implements Disposable {
     if (json === "null") this.endCell(NULL_CELL, start);
     else if (first === QUOTE && json.endsWith('"') && !json.includes("\\")) {
       this.addText(json.slice(1, -1));
-      this.endCell(this.#hasSpecial(start) ? MARKED_CELL : PLAIN_CELL, this.size);
+      this.endString();
     } else {
       const isTrimmed = first > 0x20 && json.charCodeAt(json.length - 1) > 0x20;
       const isWord = isTrimmed && first !== QUOTE && first !== 0x5b && first !== 0x7b;
