@@ -14,8 +14,25 @@ import {
 } from "../base/memory/mod.ts";
 import { knownDescriptorLimit } from "../base/descriptors/mod.ts";
 import { Ports } from "../base/ports/mod.ts";
-import { cleanUpSource, Dispatcher, findDiskProblems, findMissingRecords, KeyFiles, NodeKeys, PipelineStatsReader, RecordRouter, SourceManager } from "../engine/mod.ts";
-import { Balancer, ClusterRecords, deleteAbandonedOffsets, departWorker, handOverHistory, takeReadings } from "../engine/node_services.ts";
+import {
+  cleanUpSource,
+  Dispatcher,
+  findDiskProblems,
+  findMissingRecords,
+  KeyFiles,
+  NodeKeys,
+  PipelineStatsReader,
+  RecordRouter,
+  SourceManager,
+} from "../engine/mod.ts";
+import {
+  Balancer,
+  ClusterRecords,
+  deleteAbandonedOffsets,
+  departWorker,
+  handOverHistory,
+  takeReadings,
+} from "../engine/node_services.ts";
 import { History, HistoryFiles, HistoryRecorder } from "../engine/history/mod.ts";
 import { NodeTrials } from "../engine/trial/mod.ts";
 import { collectStartupGarbage, Metrics, readNodeUsage } from "../api/metrics/mod.ts";

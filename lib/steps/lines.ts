@@ -1,18 +1,10 @@
 import { Buffer } from "node:buffer";
-import {
-  ByteOutput,
-  CellRows,
-  isJson,
-  type Lines,
-  type RecordList,
-  toJsonLines,
-} from "../model/record/mod.ts";
+import { CellRows, isJson, type Lines, type RecordList, toJsonLines } from "../model/record/mod.ts";
 import { DONE, rejected, type StepResult, type StepStatus } from "./step.ts";
 import { warnOfTombstone } from "./tombstone.ts";
 
 const NEWLINE = 0x0a;
 const NEWLINE_BYTES = Uint8Array.of(NEWLINE);
-const OUTPUT = new ByteOutput();
 
 export const NO_LINE = rejected("the payload has several lines and is not JSON");
 
@@ -41,12 +33,8 @@ function encodeCells(records: RecordList): Buffer | undefined {
 }
 
 function encode(parts: Lines): Buffer {
-  OUTPUT.clear();
-  for (const part of parts) {
-    if (typeof part === "string") OUTPUT.addText(part);
-    else OUTPUT.addPart(part, part.start, part.end);
-  }
-  return OUTPUT.copy();
+  if (parts.every((part) => typeof part === "string")) return Buffer.from(parts.join(""));
+  return Buffer.concat(parts.map((it) => typeof it === "string" ? Buffer.from(it) : it.toBytes()));
 }
 
 /** The payload without newlines. JSON has them only between values, where they can be removed. */

@@ -1,4 +1,4 @@
-// A step learns the layout of its first records. A new step has learned none, and so is the reference.
+// A step remembers results by the layout of its records. A new step has none, and so is the reference.
 
 import assert from "node:assert/strict";
 import { seededRng } from "../base/mod.ts";

@@ -70,11 +70,13 @@ export function evaluateFields(
 ): string[] {
   const { recordBytes, payloadBytes } = RECORD_LIMITS;
   let chars = 0;
-  return fields.map(({ evaluate }) => {
-    const value = evaluate(context);
-    if ((chars += value.length) <= payloadBytes) return value;
+  const values = new Array<string>(fields.length);
+  for (let i = 0; i < values.length; i++) {
+    const value = values[i] = (fields[i] as Assignments["fields"][number]).evaluate(context);
+    if ((chars += value.length) <= payloadBytes) continue;
     throw new RecordError(`the result is larger than ${recordBytes} bytes`);
-  });
+  }
+  return values;
 }
 
 /** `values` are those of `fields`. Returns undefined if there are any, and `target` is no object. */

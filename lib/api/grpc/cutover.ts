@@ -1,6 +1,10 @@
 import { Buffer } from "node:buffer";
 import { ConveyorError } from "../../base/mod.ts";
-import { type CutoverAction, type CutoverOutcome, type CutoverRequest } from "../../engine/catalog/mod.ts";
+import {
+  type CutoverAction,
+  type CutoverOutcome,
+  type CutoverRequest,
+} from "../../engine/catalog/mod.ts";
 import { runCutover } from "../../engine/catalog/cutover.ts";
 import type { CutoverResult } from "../../../proto/gen/conveyor_etl/router/CutoverResult.ts";
 import type { RouterAdminDefinition } from "../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";

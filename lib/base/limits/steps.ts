@@ -19,9 +19,9 @@ export const STEP_LIMITS = {
   redactedValues: 100,
   /** Time that a step works before other work runs. A pause costs it half a millisecond. */
   sliceMs: 20,
-  /** Characters of JSON that a step scans or edits without a chance to pause. */
+  /** Characters of JSON that a step edits without a chance to pause. */
   unpausedChars: 64 * KIB,
-  /** The same limit for `JSON.parse`, which is faster. */
+  /** The same limit for the payload that an expression parses. */
   unpausedParseChars: 1 * MIB,
   /** Bytes of a record that a source reads. It leaves room for the fields that the node adds. */
   sourceRecordBytes: 8 * MIB - 4 * KIB,
@@ -29,7 +29,7 @@ export const STEP_LIMITS = {
   excerptBytes: 4 * KIB,
   /** Lists directly inside lists that a path goes through. Each level reads its content again. */
   nestedLists: 32,
-  /** Objects within objects that `flatten` goes through. Each level reads its content again. */
+  /** Objects within objects that `flatten` goes through. */
   flattenDepth: 32,
   /** Objects and lists within each other in a JSON document, outside the list of `items`. */
   documentDepth: 200,

@@ -54,7 +54,9 @@ export const FILE_SOURCE = source({
     const { follow, format } = options;
     const isLog = format === "container" || (follow && !isStandardInput(pathOf(options)));
     const loaded = options as LoadOptions;
-    const step = isLog ? new (await import("./follow/log_source.ts")).LogSource(options, context) : new FileSource(loaded, context);
+    const step = isLog
+      ? new (await import("./follow/log_source.ts")).LogSource(options, context)
+      : new FileSource(loaded, context);
     return Object.assign(step, {
       offer(signal: AbortSignal, cleanUp: AsyncDisposableStack): Promise<FileOffer> {
         const list = (): Promise<Listing> => listInput(loaded, context, signal, cleanUp);

@@ -189,7 +189,9 @@ function* splitJson(text: string, hasLines: boolean): Work<string[]> {
   const limit = RECORD_LIMITS.batchRecords + 1;
   const trimmed = text.trim();
   if ((!hasLines || trimmed.includes("\n")) && isJson(trimmed)) {
-    return trimmed.startsWith("[") ? (yield* itemsYielding(trimmed, limit)).texts : [trimmed];
+    if (!trimmed.startsWith("[")) return [trimmed];
+    yield;
+    return (yield* itemsYielding(trimmed, limit)).texts;
   }
   const payloads: string[] = [];
   for (const line of linesOf(text)) {

@@ -72,5 +72,6 @@ waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,
   target: { rules: { value: URL_SEGMENT }, showsRecords: true },
   identifiesRequests: true,
   inspect: (options) => inspectRequestTls(options.url.sample("x"), options),
-  create: async (options, context) => new (await import("./send/http_sink.ts")).HttpSink(options, context),
+  create: async (options, context) =>
+    new (await import("./send/http_sink.ts")).HttpSink(options, context),
 });

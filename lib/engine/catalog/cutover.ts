@@ -2,7 +2,16 @@
 import { ConveyorError } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { findUnusedConversions } from "../../databases/mod.ts";
-import { cutOver, CutoverRefused, type Mapping, type Move, type MovingPipeline, type Plan, prepare, review } from "../../databases/cutover.ts";
+import {
+  cutOver,
+  CutoverRefused,
+  type Mapping,
+  type Move,
+  type MovingPipeline,
+  type Plan,
+  prepare,
+  review,
+} from "../../databases/cutover.ts";
 import {
   fromStageConfig,
   type MirroredTable,

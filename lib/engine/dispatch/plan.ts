@@ -46,7 +46,11 @@ export function planOf(
     ...unlimited.map((it) => findDefaultRecords(it, limits)),
   );
   const plans = heads.map(([id, stage]): StagePlan => ({
-    ...stagePlanOf(stage, limits, runsInPass(stage) ? passRecords : findDefaultRecords(stage, limits)),
+    ...stagePlanOf(
+      stage,
+      limits,
+      runsInPass(stage) ? passRecords : findDefaultRecords(stage, limits),
+    ),
     tail: routes.passOf(id).slice(1).map(({ id }) => ({ id, pausedBecause: pauseOf(id) })),
     id,
     key: identities.get(id)?.key ?? id,

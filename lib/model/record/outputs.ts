@@ -119,7 +119,6 @@ export class Outputs implements RecordOrigin<StepRecord>, JsonObjects {
   #startPage(): void {
     if (pageOwner !== undefined) pageOwner.#endPage();
     pageOwner = this;
-    NEXT_PAGE.clear();
     this.#firstOpen = this.#positions.length;
   }
 
@@ -128,6 +127,7 @@ export class Outputs implements RecordOrigin<StepRecord>, JsonObjects {
     pageOwner = undefined;
     const first = this.#firstOpen;
     const bytes = NEXT_PAGE.bytes.slice(0, NEXT_PAGE.size);
+    NEXT_PAGE.clear();
     // The ends get their line breaks after the search for those within payloads, which is fastest in a string.
     const isLines = !Buffer.from(bytes.buffer).toString("latin1").includes("\n");
     for (let at = first; at < this.#ends.length; at++) bytes[this.#ends[at]! - 1] = NEWLINE;

@@ -1,7 +1,8 @@
 /** Changes the fields of rows along a path. Each function returns its input if nothing changes. */
-import { RECORD_LIMITS, STEP_LIMITS, type Work } from "../../../base/mod.ts";
+import { finish, RECORD_LIMITS, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { unitAt, type Utf8Text } from "../bytes/utf8_text.ts";
 import { InvalidJsonError } from "./json_text.ts";
+import { addItem, append, NONE } from "./lists.ts";
 import { Name } from "./name.ts";
 import { findItems } from "./parts.ts";
 import { type FieldKey, type FieldValue, Row } from "./row.ts";
@@ -34,7 +35,6 @@ export interface Change {
 }
 
 const OPEN_BRACKET = 0x5b;
-const NO_BRANCHES: readonly Branch[] = [];
 const NO_FIELDS = Row.ofNames([], []);
 /** Bytes of items between two yields. */
 const YIELD_BYTES = 4_096;
@@ -53,8 +53,8 @@ export class Editing implements Change {
     for (const index of places) {
       const old = row.textAt(index);
       const value = this.edit(old);
-      if (value === undefined) (removed ??= []).push(index);
-      else if (value !== old) (values ??= []).push({ index, value: trim(value) });
+      if (value === undefined) removed = addItem(removed, index);
+      else if (value !== old) values = addItem(values, { index, value: trim(value) });
     }
     const edited = values === undefined ? row : withValues(row, values);
     return removed === undefined ? edited : withoutFields(edited, removed);
@@ -109,43 +109,66 @@ export class Renaming implements Change {
   }
 }
 
-/** Applies `change` to every object that has the last field of `path`. It yields within long lists. */
-export function* changeRow(given: Row, path: Name, change: Change): Work<Row> {
+/** Applies `change` to every object that has the last field of `path`. */
+export function changeRow(row: Row, path: Name, change: Change): Row {
+  const hasDots = path.splits.length > 0;
+  return hasDots ? finish(changeRowYielding(row, path, change)) : changeField(row, path, change);
+}
+
+/** Needs no generator, which costs as much as the change. */
+function changeField(given: Row, name: Name, change: Change): Row {
+  const places = given.findAll(name);
+  if (places.length > 0) return change.apply(given, places);
+  let row = given;
+  for (const other of change.speller?.spell(row, name.text) ?? NONE) {
+    row = changeField(row, Name.of(other), change);
+  }
+  return row;
+}
+
+/** As `changeRow`. It yields within long lists. */
+export function* changeRowYielding(given: Row, path: Name, change: Change): Work<Row> {
   const places = given.findAll(path);
-  let row = places.length === 0 ? given : change.apply(given, places);
-  const branches = path.splits.length === 0 ? NO_BRANCHES : findBranches(row, path);
+  const row = places.length === 0 ? given : change.apply(given, places);
+  const branches = findBranches(row, path);
   const speller = places.length === 0 ? change.speller : undefined;
   if (speller !== undefined && branches.length === 0) {
-    for (const other of speller.spell(row, path.text)) {
-      row = yield* changeRow(row, Name.of(other), change);
-    }
+    return yield* changeEach(row, speller.spell(row, path.text), change);
   }
   let values: Replacement[] | undefined;
   for (let i = 0; i < branches.length; i++) {
     const { index, rest } = branches[i] as Branch;
     const inner = row.rowAt(index);
     let value: Row | string | undefined;
-    if (inner !== undefined) value = yield* changeRow(inner, rest, change);
+    if (inner !== undefined && rest.splits.length === 0) value = changeField(inner, rest, change);
+    else if (inner !== undefined) value = yield* changeRowYielding(inner, rest, change);
     else if (row.openerAt(index) !== OPEN_BRACKET) speller?.checkParent(row, index, path.text);
     else value = yield* changeItems(row.bytesAt(index), rest, change);
-    if (value !== undefined && value !== inner) (values ??= []).push({ index, value });
+    if (value !== undefined && value !== inner) values = addItem(values, { index, value });
   }
   return values === undefined ? row : withValues(row, values);
 }
 
+function* changeEach(given: Row, paths: readonly string[], change: Change): Work<Row> {
+  let row = given;
+  for (const path of paths) row = yield* changeRowYielding(row, Name.of(path), change);
+  return row;
+}
+
 /** Returns the fields that `path` leads into, in their order. A name can contain dots, so there can be several. */
 function findBranches(row: Row, { splits }: Name): readonly Branch[] {
-  const branches: Branch[] = [];
+  let branches: Branch[] | undefined;
   for (const { head, rest } of splits) {
     for (let index = row.keys.length; (index = row.findBefore(index, head)) >= 0;) {
-      branches.push({ index, rest });
+      branches = addItem(branches, { index, rest });
     }
   }
+  if (branches === undefined) return NONE;
   return branches.length > 1 ? branches.sort((a, b) => a.index - b.index) : branches;
 }
 
 function changeItems(list: Utf8Text, path: Name, change: Change): Work<string | undefined> {
-  return rewriteItems(list, (row) => changeRow(row, path, change), "edit");
+  return rewriteItems(list, (row) => changeRowYielding(row, path, change), "edit");
 }
 
 /**
@@ -206,14 +229,6 @@ function withField(row: Row, index: number, name: Name, value: FieldValue): Row 
   if (index >= 0) return withValues(row, [{ index, value }]);
   const addedBytes = name.prefix.length + row.sizeOf(value) + Math.min(1, row.keys.length);
   return row.with(append(row.keys, name), append(row.fields, value), addedBytes);
-}
-
-/** `concat` and the spread take several times as long for a short list. */
-function append<T>(items: readonly T[], item: T): T[] {
-  const longer = new Array<T>(items.length + 1);
-  for (let i = 0; i < items.length; i++) longer[i] = items[i] as T;
-  longer[items.length] = item;
-  return longer;
 }
 
 /** The readers of a row know the type of a value by its first character. */

@@ -60,6 +60,7 @@ export function* itemsYielding(
 
 /** The form of `parseForExpression` that yields. */
 export function* parseYielding(text: string): Work<unknown> {
+  yield;
   return isJson(text) ? yield* parseValid(text, 0) : undefined;
 }
 

@@ -1,8 +1,9 @@
-import { finish, type Work } from "../../../base/mod.ts";
+import type { Work } from "../../../base/mod.ts";
 import type { ByteOutput } from "../bytes/byte_output.ts";
 import { Utf8Text } from "../bytes/utf8_text.ts";
 import {
   changeRow,
+  changeRowYielding,
   type Edit,
   Editing,
   type RenameOutcome,
@@ -91,28 +92,28 @@ export class JsonObject {
   /** Edits every value at `path`, and returns whether there is any. */
   edit(path: string, edit: Edit, speller?: Speller): boolean {
     const editing = new Editing(edit, speller);
-    this.#replace(finish(changeRow(this.#row, Name.of(path), editing)));
+    this.#replace(changeRow(this.#row, Name.of(path), editing));
     return editing.isFound;
   }
 
   /** Edits a large object, and yields in between. */
   *editYielding(path: string, edit: Edit, speller?: Speller): Work<boolean> {
     const editing = new Editing(edit, speller);
-    this.#replace(yield* changeRow(this.#row, Name.of(path), editing));
+    this.#replace(yield* changeRowYielding(this.#row, Name.of(path), editing));
     return editing.isFound;
   }
 
   /** Renames every field at `path`. `taken`: an object has a field with the new name. */
   rename(path: string, newName: string): RenameOutcome {
     const renaming = new Renaming(Name.of(newName));
-    this.#replace(finish(changeRow(this.#row, Name.of(path), renaming)));
+    this.#replace(changeRow(this.#row, Name.of(path), renaming));
     return renaming.outcome;
   }
 
   /** Renames a field of a large object, and yields in between. */
   *renameYielding(path: string, newName: string): Work<RenameOutcome> {
     const renaming = new Renaming(Name.of(newName));
-    this.#replace(yield* changeRow(this.#row, Name.of(path), renaming));
+    this.#replace(yield* changeRowYielding(this.#row, Name.of(path), renaming));
     return renaming.outcome;
   }
 

@@ -1,6 +1,7 @@
 import { ByteOutput } from "../bytes/byte_output.ts";
 import { decodeRange, unitAt, Utf8Text } from "../bytes/utf8_text.ts";
 import { findLayout, type Layout, MAX_SEARCHES, type WrittenNames } from "./layout.ts";
+import { addItem, NONE } from "./lists.ts";
 import { hasBytes, Name, type NameMap } from "./name.ts";
 import { indexObject } from "./parts.ts";
 import { ENTRY_INTS, JsonIndex, NAME_AT, NAME_TAG, TO_NEXT, VALUE_AT, VALUE_END } from "./scan.ts";
@@ -152,10 +153,10 @@ export class Row implements TextRow, WrittenNames {
   }
 
   /** Returns all fields with this name, in their order. */
-  findAll(name: Name): number[] {
-    const found: number[] = [];
-    for (let i = this.keys.length; (i = this.findBefore(i, name)) >= 0;) found.push(i);
-    return found.length > 1 ? found.reverse() : found;
+  findAll(name: Name): readonly number[] {
+    let found: number[] | undefined;
+    for (let i = this.keys.length; (i = this.findBefore(i, name)) >= 0;) found = addItem(found, i);
+    return found === undefined ? NONE : found.length > 1 ? found.reverse() : found;
   }
 
   /** Returns the value of `map` for the name of a field. */
@@ -243,8 +244,10 @@ export class Row implements TextRow, WrittenNames {
       return text.slice(entries[entry + VALUE_AT]!, entries[entry + VALUE_END]!);
     }
     if (this.#texts !== undefined && this.#layout !== undefined) return joinRow(this);
-    this.writeTo(OUTPUT.clear());
-    return decodeRange(OUTPUT.bytes, 0, OUTPUT.size);
+    this.writeTo(OUTPUT);
+    const written = decodeRange(OUTPUT.bytes, 0, OUTPUT.size);
+    OUTPUT.clear();
+    return written;
   }
 
   hashNames(): number {
