@@ -6,7 +6,7 @@ import {
   MARKED_CELL,
   PLAIN_CELL,
   type RowForm,
-  SPECIAL_BYTES,
+  specialIn,
 } from "./cell_rows.ts";
 
 /** Makes cells of the lines of a source. */
@@ -84,19 +84,16 @@ export function copyPlain(
   output: ByteOutput,
   at: number,
 ): number {
-  const { bytes, view: from } = input;
+  const { view: from } = input;
   const { view: to } = output;
   const shift = at - start;
-  let i = start;
-  for (;; i += 4) {
+  for (let i = start;; i += 4) {
     const word = from.getInt32(i, true);
     to.setInt32(i + shift, word, true);
-    const special = SPECIAL_BYTES[word & 0xff]! | SPECIAL_BYTES[word >> 8 & 0xff]! |
-      SPECIAL_BYTES[word >> 16 & 0xff]! | SPECIAL_BYTES[word >>> 24]!;
-    if (special !== 0) break;
+    const marks = specialIn(word);
+    // The lowest bit, without a branch for each byte.
+    if (marks !== 0) return i + 31 - Math.clz32(marks & -marks);
   }
-  while (SPECIAL_BYTES[bytes[i] as number] === 0) i++;
-  return i;
 }
 
 /** Ends the cell whose text was copied up to `end`. Returns false if that text needs its converter. */

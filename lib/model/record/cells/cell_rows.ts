@@ -24,6 +24,12 @@ export const MAX_CELL_BYTES: number = 2 ** 28;
 export const SPECIAL_BYTES: Uint8Array = new Uint8Array(256).fill(1, 0, 0x20);
 for (const char of '"\\,;|') SPECIAL_BYTES[char.charCodeAt(0)] = 1;
 
+/** Returns a bit for each of four bytes, set if it is in `SPECIAL_BYTES`. The lowest byte has the lowest bit. */
+export function specialIn(word: number): number {
+  return SPECIAL_BYTES[word & 0xff]! | SPECIAL_BYTES[word >> 8 & 0xff]! << 1 |
+    SPECIAL_BYTES[word >> 16 & 0xff]! << 2 | SPECIAL_BYTES[word >>> 24]! << 3;
+}
+
 /** The letter that follows a backslash in a line of `COPY`, by the byte that it means; 0 for no escape. */
 export const ESCAPE_LETTERS: Uint8Array = new Uint8Array(256);
 for (const [char, letter] of Object.entries({ "\\": "\\", "\t": "t", "\n": "n", "\r": "r" })) {
@@ -97,12 +103,6 @@ export class CellRows extends ByteOutput implements Disposable {
     this.ends[++this.cellCount] = end << 3 | kind;
   }
 
-  /** Ends the cell of a string whose content was written up to `size`. */
-  endString(): void {
-    const start = this.startAt(this.cellCount);
-    this.endCell(this.#hasSpecial(start) ? MARKED_CELL : PLAIN_CELL, this.size);
-  }
-
   /** Adds a copy of a cell of other rows. */
   addCell(source: CellRows, cell: number): void {
     const start = source.startAt(cell);
@@ -118,7 +118,7 @@ export class CellRows extends ByteOutput implements Disposable {
     if (json === "null") this.endCell(NULL_CELL, start);
     else if (first === QUOTE && json.endsWith('"') && !json.includes("\\")) {
       this.addText(json.slice(1, -1));
-      this.endString();
+      this.endCell(this.#hasSpecial(start) ? MARKED_CELL : PLAIN_CELL, this.size);
     } else {
       const isTrimmed = first > 0x20 && json.charCodeAt(json.length - 1) > 0x20;
       const isWord = isTrimmed && first !== QUOTE && first !== 0x5b && first !== 0x7b;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { SourceBatch } from "../source_batch.ts";
-import { CellRows, type RowForm } from "./cell_rows.ts";
+import { CellRows, MARKED_CELL, type RowForm } from "./cell_rows.ts";
 import { toJsonLines } from "./json_lines.ts";
 import { PAGE_ROWS, RecentPages } from "./json_pages.ts";
 import { StoredCells } from "./stored_cells.ts";
@@ -23,7 +23,7 @@ function store(): StoredCells {
     rows.addJson(`${id}`);
     if (typeof value === "string") {
       rows.addText(value);
-      rows.endString();
+      rows.endCell(MARKED_CELL, rows.size);
     } else rows.addJson(JSON.stringify(value));
   }
   return new StoredCells(rows);
