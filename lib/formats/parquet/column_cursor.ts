@@ -1,4 +1,5 @@
 /** A position in the pages of a column. */
+import { freeBytes } from "../../base/mod.ts";
 import type { CellRows } from "../../model/record/mod.ts";
 import { GroupError } from "./group_error.ts";
 import { type Column, NO_LEVELS } from "./page_values.ts";
@@ -80,12 +81,16 @@ export class ColumnCursor {
     const page = this.#page;
     if (page === undefined) throw new GroupError("its columns have different numbers of values");
     const index = this.#valueAt++;
-    this.skip();
-    if (page.indexes === undefined) page.values.addCell(index, rows);
-    else page.values.addCell(page.indexes[index] ?? Infinity, rows);
+    try {
+      if (page.indexes === undefined) page.values.addCell(index, rows);
+      else page.values.addCell(page.indexes[index] ?? Infinity, rows);
+    } finally {
+      this.skip();
+    }
   }
 
   #turnPage(): void {
+    this.#page?.buffers.forEach(freeBytes);
     const page = this.#page = this.#next.shift();
     this.#definitions = page?.definitions ?? NO_LEVELS;
     this.#count = page?.count ?? 0;

@@ -15,7 +15,7 @@ export class PageCells {
   addCell(index: number, rows: CellRows): void {
     const { values, column } = this;
     if (values instanceof ByteArrays) {
-      if (column.isString && values.addUtf8(index, rows)) return rows.endString();
+      if (column.isString && values.addString(index, rows)) return;
     } else if (column.writeUsual?.(values[index], rows)) return;
     const value = values instanceof ByteArrays ? values.at(index) : values[index];
     rows.addJson(column.toJson(value ?? failDamaged("it lacks values")));

@@ -3,7 +3,13 @@ import { isUtf8 } from "node:buffer";
 import type { SchemaElement } from "hyparquet";
 import { readDataPage } from "hyparquet/src/datapage.js";
 import { readPlain } from "hyparquet/src/plain.js";
-import type { ByteOutput } from "../../model/record/mod.ts";
+import {
+  type CellRows,
+  MARKED_CELL,
+  PLAIN_CELL,
+  SPECIAL_BYTES,
+  specialIn,
+} from "../../model/record/mod.ts";
 import type { PageHeader } from "./page_header.ts";
 import type { WriteUsual } from "./usual_values.ts";
 import type { ToJson } from "./values.ts";
@@ -117,29 +123,32 @@ export class ByteArrays {
     return this.bytes.subarray(this.#startOf(index), this.#starts[index + 1]);
   }
 
-  /** Adds the bytes of a value. Returns false, and adds nothing, if there is none or it is not UTF-8. */
-  addUtf8(index: number, output: ByteOutput): boolean {
+  /** Adds the cell of a string. Returns false, and adds nothing, if there is no such value or it is not UTF-8. */
+  addString(index: number, rows: CellRows): boolean {
     if (!(index < this.length)) return false;
     const { view: from } = this;
     const start = this.#startOf(index);
     const end = this.#starts[index + 1] as number;
-    output.reserve(end - start);
-    const { view: to } = output;
-    const shift = output.size - start;
+    rows.reserve(end - start);
+    const { view: to } = rows;
+    const shift = rows.size - start;
     let bits = 0;
+    let special = 0;
     let at = start;
     for (; at + 4 <= end; at += 4) {
       const word = from.getInt32(at, true);
       to.setInt32(at + shift, word, true);
       bits |= word;
+      special |= specialIn(word);
     }
     for (; at < end; at++) {
       const byte = from.getUint8(at);
       to.setUint8(at + shift, byte);
       bits |= byte;
+      special |= SPECIAL_BYTES[byte] as number;
     }
     if ((bits & HIGH_BITS) !== 0 && !isUtf8(this.bytes.subarray(start, end))) return false;
-    output.size = end + shift;
+    rows.endCell(special === 0 ? PLAIN_CELL : MARKED_CELL, end + shift);
     return true;
   }
 

@@ -7,7 +7,7 @@ import type { Chunk } from "./footer.ts";
 import { failDamaged, GroupError } from "./group_error.ts";
 import { DictionaryCells, PageCells } from "./page_cells.ts";
 import { type PageHeader, readPageHeader } from "./page_header.ts";
-import { type Column, decodePage, plainValues } from "./page_values.ts";
+import { type Column, decodePage, NO_LEVELS, plainValues } from "./page_values.ts";
 import { ThriftReader } from "./thrift.ts";
 
 export type Page =
@@ -17,6 +17,8 @@ export type Page =
     /** Empty if every level is 0. */
     readonly definitions: Uint16Array;
     readonly repetitions: Uint16Array;
+    /** The memory that only this page uses. */
+    readonly buffers: readonly ArrayBufferView[];
   }
   & (
     /** Nulls have no value and no index. */
@@ -131,8 +133,12 @@ export class ChunkPages {
     const { column, chunk: { codec }, source: { compressors } } = this;
     const { kind, count, crc } = header;
     if (crc !== undefined && (crc32(bytes) | 0) !== crc) failDamaged("its checksum is wrong");
-    const unpack = (bytes: Uint8Array, length: number): Uint8Array =>
-      decompressPage(bytes, length, codec as never, compressors);
+    const buffers: ArrayBufferView[] = [];
+    const unpack = (bytes: Uint8Array, length: number): Uint8Array => {
+      const unpacked = decompressPage(bytes, length, codec as never, compressors);
+      if (unpacked.buffer !== bytes.buffer) buffers.push(unpacked);
+      return unpacked;
+    };
     try {
       if (kind === "dictionary") {
         const values = plainValues(unpack(bytes, header.fullSize), column, count);
@@ -145,11 +151,13 @@ export class ChunkPages {
         column,
         unpack,
       );
+      buffers.push(definitions, repetitions, indexes ?? NO_LEVELS);
       if (indexes === undefined) {
-        return { count, definitions, repetitions, values: new PageCells(values, column), indexes };
+        const cells = new PageCells(values, column);
+        return { count, definitions, repetitions, buffers, values: cells, indexes };
       }
       const dictionary = this.#dictionary ?? new DictionaryCells([], column);
-      return { count, definitions, repetitions, values: dictionary, indexes };
+      return { count, definitions, repetitions, buffers, values: dictionary, indexes };
     } catch (error) {
       // The library throws all kinds of errors for damaged input.
       throw new GroupError(`a page cannot be decoded (${(error as Error).message})`);
