@@ -90,8 +90,6 @@ export async function testSeededPairs(
           needsOtherTypes,
           isFromDatabase: from in places.clients,
         });
-        // Parquet is read as JSON lines, which are appended unchanged.
-        const needsCells = !(from === "parquet" && to === "jsonl_append");
         const isJson = from === "jsonl" || from === "masked";
         await t.step(`CELLS=${name}`, async () => {
           const cellCount = await compare({
@@ -99,7 +97,7 @@ export async function testSeededPairs(
             input,
             target,
             places,
-            needsCells: needsCells && !(isJson && to === "jsonl_append"),
+            needsCells: !(isJson && to === "jsonl_append"),
           });
           if (table.level === "plain" || cellCount === 0) return;
           withoutAwkwardCells.delete(from);
