@@ -1,4 +1,4 @@
-/** Finds the words of the option `nulls` in bytes, so that the other values of a column need not become strings. */
+/** Finds the words of the option `nulls` by their first byte, so that the other values of a column need no string or hash. */
 
 /** `unknown`: the text can be a word with space around it. */
 export type NullMatch = "word" | "other" | "unknown";
@@ -24,6 +24,12 @@ export class NullWords {
   /** The text from `start` to `end` must not be empty. */
   match(bytes: Uint8Array, start: number, end: number): NullMatch {
     return this.#starts[bytes[start] as number] === 0 ? "other" : this.#compare(bytes, start, end);
+  }
+
+  /** False only if the text is no word, with or without space around it. It must not be empty. */
+  mayBeWord(text: string): boolean {
+    const first = text.charCodeAt(0);
+    return first >= 0x80 || this.#starts[first] === 1;
   }
 
   #compare(bytes: Uint8Array, start: number, end: number): NullMatch {

@@ -22,6 +22,13 @@ Deno.test("a null word with any space around it is left to the converter", () =>
     .filter((it) => it.trim() === "");
   for (const text of spaces.flatMap((it) => [it, `${it}NA`, `NA${it}`])) {
     assert.ok(isNullWord(text, WORDS));
+    assert.ok(new NullWords(WORDS).mayBeWord(text));
     assert.equal(match(text), "unknown", JSON.stringify(text));
   }
+});
+
+Deno.test("a text is no null word unless it starts like one", () => {
+  const words = new NullWords(WORDS);
+  for (const text of ["NA", "-999", "néant", " x"]) assert.ok(words.mayBeWord(text), text);
+  for (const text of ["1", "x", "A"]) assert.ok(!words.mayBeWord(text), text);
 });

@@ -132,15 +132,14 @@ export class TypedColumn implements ColumnConverter {
 
   #toPlain(found: Reading | undefined): PlainColumn {
     const { type, options: { nulls = [], detectTypes } } = this;
-    const words = new Set(nulls);
-    const nullWords = words.size === 0 ? undefined : new NullWords(nulls);
+    const nullWords = nulls.length === 0 ? undefined : new NullWords(nulls);
     if (type.kind === "string") {
-      const quotedEmpty = words.has("") ? "null" : '""';
+      const quotedEmpty = nulls.includes("") ? "null" : '""';
       return {
         pattern: undefined,
-        toJson: words.size === 0
+        toJson: nullWords === undefined
           ? (text) => `"${text}"`
-          : (text) => words.has(text) || words.has(text.trim()) ? "null" : `"${text}"`,
+          : (text) => nullWords.mayBeWord(text) && isNullWord(text, nulls) ? "null" : `"${text}"`,
         notation: "string",
         nullWords,
         empty: detectTypes ? "null" : quotedEmpty,
@@ -156,9 +155,9 @@ export class TypedColumn implements ColumnConverter {
       : {};
     return {
       pattern: withWords(pattern, nulls),
-      toJson: words.size === 0
+      toJson: nullWords === undefined
         ? plainToJson
-        : (text) => words.has(text) ? "null" : plainToJson(text),
+        : (text) => nullWords.mayBeWord(text) && nulls.includes(text) ? "null" : plainToJson(text),
       notation,
       nullWords,
       empty: "null",
