@@ -5,6 +5,7 @@ import { parseArgs } from "@std/cli";
 import { backup } from "./bench/backup.ts";
 import { type Bench, type BenchOptions, formatTable } from "./bench/bench.ts";
 import { blocked } from "./bench/blocked.ts";
+import { commands } from "./bench/commands.ts";
 import { connections } from "./bench/connections.ts";
 import { copies } from "./bench/copies.ts";
 import { delivery } from "./bench/delivery.ts";
@@ -57,6 +58,7 @@ const BENCHES: readonly Bench[] = [
   delivery,
   steps,
   start,
+  commands,
   nightly,
   pipelines,
   publicRecords,
