@@ -195,6 +195,13 @@ Deno.test("task bench start shows the time of a job with a filled and an empty c
   assert.match(stdout, /^empty +conveyor +\d+\.\d+ +1\.00 x/m);
 });
 
+Deno.test("task bench commands shows the time of each command on a small and a large node", async () => {
+  const args = ["task", "--quiet", "bench", "commands", "--scale=0.01", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.equal(stdout.match(/^\w[\w ]+ (3 +1|100 +2) +conveyor +[1-9]/gm)?.length, 8);
+});
+
 Deno.test("task bench scale shows the gain of a worker and the cost of many pipelines", async () => {
   const args = ["task", "--quiet", "bench", "scale", "--scale=0.02", "--rounds=1"];
   const { code, stdout, stderr } = await runDeno(args);

@@ -77,3 +77,17 @@ Deno.test("a node without --dns-addr loads no code for DNS, and none for the man
     assert.doesNotMatch(urls, /\/lib\/api\/dns\/|\/dns-packet\//);
     assert.doesNotMatch(urls, MANUAL);
   }));
+
+Deno.test("commands that only ask a node load no built-in step", () =>
+  withTempDir(async (cwd) => {
+    const preload = `--preload=${import.meta.resolve("../support/list_modules.ts")}`;
+    const program = ["run", "--allow-all", preload, join(ROOT, "main.ts")];
+    await using node = NodeProcess.start({ dataDir: join(cwd, "data") });
+    const server = await node.address();
+    for (const command of ["describe pipeline p", "dead list", "peek p"]) {
+      await runDeno([...program, ...command.split(" "), "--server", server], { cwd });
+      const urls = await Deno.readTextFile(join(cwd, "modules.txt"));
+      assert.match(urls, /\/lib\/app\/cli\/client\.ts/, command);
+      assert.doesNotMatch(urls, /\/lib\/connectors\//, command);
+    }
+  }));

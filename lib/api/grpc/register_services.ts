@@ -23,7 +23,7 @@ import type { GrpcAccess } from "./access/grpc_access.ts";
 import type { HandlerContext, MetricValues } from "./rpc/handler_context.ts";
 import type { LocalCalls } from "./rpc/local_calls.ts";
 import { MethodRegistrar } from "./rpc/method_registrar.ts";
-import { loadProtos } from "./rpc/protos.ts";
+import { loadAllProtos } from "./rpc/protos.ts";
 import type { OpenStreams } from "./rpc/streams.ts";
 import { addServiceRegistry } from "./services/service_registry.ts";
 import { addSidecarCoordinator } from "./sidecars/sidecar_coordinator.ts";
@@ -60,7 +60,7 @@ export function registerServices(
 ): HealthService {
   const { intake, deadRecords, search, history, taps, access, sidecarHeartbeatIntervalMs } =
     dependencies;
-  const protos = loadProtos();
+  const protos = loadAllProtos();
   const methods = new MethodRegistrar(calls, context, streams);
   addServiceRegistry(methods, protos.registry, context, intake);
   addCheckpointService(methods, protos.checkpoint, context, dependencies);

@@ -7,7 +7,7 @@
  *      for failed calls.
  * Never: prints, reads files, or retries.
  */
-export { type AppliedPipeline, type ApplyOptions, applyPipeline } from "./apply_pipeline.ts";
+export type { AppliedPipeline, ApplyOptions } from "./apply_pipeline.ts";
 export * from "./cutover.ts";
 export {
   type DeadLetterId,
@@ -19,5 +19,4 @@ export {
 } from "./dead_letter_ids.ts";
 export * from "./find_dead_letters.ts";
 export { formatCondition } from "./format_condition.ts";
-export { toStoredPipeline } from "./proto_pipeline.ts";
 export { type OffsetReset, resetOffsets } from "./reset_offsets.ts";

@@ -28,10 +28,12 @@ export const ENTRIES: readonly string[] = [
   "api/grpc/pipelines/pipeline_config.ts",
   "api/grpc/pipelines/stage_options.ts",
   // Apart from api/operations/mod.ts, so that most commands do not load the built-in steps.
+  "api/operations/apply_pipeline.ts",
   "api/operations/load_pipelines.ts",
   "api/operations/manifest_schema.ts",
   "api/operations/format_manifest.ts",
   "api/operations/format_yaml.ts",
+  "api/operations/proto_pipeline.ts",
   "api/operations/run_operation.ts",
   "api/operations/verification.ts",
   // What the web page needs of the HTTP API, without the server.

@@ -11,16 +11,18 @@ import type { ProtoGrpcType as SourceProto } from "../../../../proto/gen/source.
 import type { ProtoGrpcType as SidecarProto } from "../../../../proto/gen/sidecar.ts";
 import type { Services } from "../../table/mod.ts";
 
-/** Each declares the package `conveyor_etl.NAME`. */
-export const PROTO_FILES: readonly string[] = [
-  "registry.proto",
-  "checkpoint.proto",
-  "router.proto",
-  "source.proto",
-  "sidecar.proto",
-  "access.proto",
-  "backup.proto",
-];
+/** The file of each service. Each declares the package `conveyor_etl.NAME`. */
+const FILES = {
+  registry: "registry.proto",
+  checkpoint: "checkpoint.proto",
+  admin: "router.proto",
+  source: "source.proto",
+  sidecars: "sidecar.proto",
+  access: "access.proto",
+  backup: "backup.proto",
+} as const satisfies Record<keyof Services, string>;
+
+export const PROTO_FILES: readonly string[] = Object.values(FILES);
 
 /** Must match the options that generated the types in `proto/gen/`. */
 const OPTIONS = {
@@ -34,29 +36,60 @@ const OPTIONS = {
 
 export type Protos = Services;
 
-let protos: Protos | undefined;
+type Packages = (
+  & RegistryProto
+  & CheckpointProto
+  & RouterProto
+  & SourceProto
+  & SidecarProto
+  & AccessProto
+  & BackupProto
+)["conveyor_etl"];
 
-/** Loads the definitions on the first call, which takes some 20 ms. */
+/** What has been loaded with each file. */
+const LOADED = new Map<string, Packages>();
+let allPackages: Packages | undefined;
+
+const PROTOS: Protos = {
+  get registry() {
+    return packagesOf(FILES.registry).registry.ServiceRegistry.service;
+  },
+  get checkpoint() {
+    return packagesOf(FILES.checkpoint).checkpoint.CheckpointService.service;
+  },
+  get admin() {
+    return packagesOf(FILES.admin).router.RouterAdmin.service;
+  },
+  get source() {
+    return packagesOf(FILES.source).source.SourceRouter.service;
+  },
+  get sidecars() {
+    return packagesOf(FILES.sidecars).sidecar.SidecarCoordinator.service;
+  },
+  get access() {
+    return packagesOf(FILES.access).access.AccessControl.service;
+  },
+  get backup() {
+    return packagesOf(FILES.backup).backup.BackupService.service;
+  },
+};
+
+/** A service is loaded on its first use: a command needs one or two, and all would take a quarter of its time. */
 export function loadProtos(): Protos {
-  return protos ??= readProtos();
+  return PROTOS;
 }
 
-function readProtos(): Protos {
-  const { conveyor_etl } = loadPackageDefinition(loadSync([...PROTO_FILES], OPTIONS)) as unknown as
-    & RegistryProto
-    & CheckpointProto
-    & RouterProto
-    & SourceProto
-    & SidecarProto
-    & AccessProto
-    & BackupProto;
-  return {
-    registry: conveyor_etl.registry.ServiceRegistry.service,
-    checkpoint: conveyor_etl.checkpoint.CheckpointService.service,
-    admin: conveyor_etl.router.RouterAdmin.service,
-    source: conveyor_etl.source.SourceRouter.service,
-    sidecars: conveyor_etl.sidecar.SidecarCoordinator.service,
-    access: conveyor_etl.access.AccessControl.service,
-    backup: conveyor_etl.backup.BackupService.service,
-  };
+/** For a server. It loads the files together, so that reflection has each of their imports once. */
+export function loadAllProtos(): Protos {
+  allPackages ??= readFiles(PROTO_FILES);
+  for (const file of PROTO_FILES) LOADED.set(file, allPackages);
+  return { ...PROTOS };
+}
+
+function packagesOf(file: string): Packages {
+  return LOADED.getOrInsertComputed(file, () => readFiles([file]));
+}
+
+function readFiles(files: readonly string[]): Packages {
+  return loadPackageDefinition(loadSync([...files], OPTIONS)).conveyor_etl as unknown as Packages;
 }

@@ -40,5 +40,11 @@ export async function getServices(
     isSelected(names, identity?.service_id, identity?.name)
   );
   const text = () => formatTable(SERVICE_COLUMNS, services.map(serviceRow), "no services");
-  return { data: { services: toPlainData(services) }, text };
+  return {
+    // Converting 10,000 services takes longer than fetching them, and a table does not need it.
+    get data() {
+      return { services: toPlainData(services) };
+    },
+    text,
+  };
 }

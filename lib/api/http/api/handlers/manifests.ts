@@ -1,5 +1,5 @@
 import { ConveyorError } from "../../../../base/mod.ts";
-import { type ApplyOptions, applyPipeline } from "../../../operations/mod.ts";
+import { type ApplyOptions, applyPipeline } from "../../../operations/apply_pipeline.ts";
 import { loadPipelines } from "../../../operations/load_pipelines.ts";
 import type { Output, PipelineChange } from "../contract.ts";
 import type { ApiCaller, Handlers } from "../handler.ts";

@@ -1,7 +1,7 @@
 import { API_LIMITS, ConveyorError, invalidArgument } from "../../../../base/mod.ts";
 import { loadPipelines } from "../../../operations/load_pipelines.ts";
 import { manifestSchema } from "../../../operations/manifest_schema.ts";
-import { applyPipeline } from "../../../operations/mod.ts";
+import { applyPipeline } from "../../../operations/apply_pipeline.ts";
 import { toBytes } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
 import { requireOwner } from "../../../../base/auth/mod.ts";

@@ -1,7 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
 import { ConveyorError } from "../../../../base/mod.ts";
 import type { CompiledPipeline } from "../../../../model/manifest/mod.ts";
-import { type AppliedPipeline, applyPipeline } from "../../../../api/operations/mod.ts";
+import { type AppliedPipeline, applyPipeline } from "../../../../api/operations/apply_pipeline.ts";
 import { CallError, type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";

@@ -7,7 +7,7 @@ import type { Io } from "../../io.ts";
 import { readPipelines } from "../../pipelines/manifests.ts";
 import { drawGraph } from "../../pipelines/pipeline_graph.ts";
 import { listPipelines, pipelineNotFound } from "../../pipelines/pipelines.ts";
-import { toStoredPipeline } from "../../../../api/operations/mod.ts";
+import { toStoredPipeline } from "../../../../api/operations/proto_pipeline.ts";
 
 export async function run({ files, servers, args, format }: Invocation, io: Io): Promise<number> {
   const pipelines = files.length > 0
