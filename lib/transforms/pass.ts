@@ -112,8 +112,6 @@ class Pass {
     const { slices, signal } = this.options;
     const results: StepResult[] = [];
     const outputs = new Outputs(records);
-    // A bulk sink starts a call at the same time. Its server is idle until it has handled a few short answers.
-    if (records.length > DELIVERY_LIMITS.batchRecords) slices.startShort();
     try {
       const work = this.#runAll(records, results, outputs);
       while (!slices.timed(() => this.#runSlice(work))) {

@@ -1,4 +1,4 @@
-import type { Millis } from "../../base/mod.ts";
+import { DELIVERY_LIMITS, type Millis } from "../../base/mod.ts";
 import type { CallOutcome, Deferral } from "./core/mod.ts";
 import { type RecordList, type StepRecord } from "../../model/record/mod.ts";
 import { type PassOptions, runPass } from "../../transforms/mod.ts";
@@ -6,7 +6,7 @@ import type { SentCounts } from "../routing/batch_router.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { failureOf } from "../services/stage_call.ts";
 import type { StepService } from "../services/step_service.ts";
-import { runsInPass } from "../catalog/mod.ts";
+import { findStep, runsInPass } from "../catalog/mod.ts";
 
 type Member = { readonly id: string; readonly step: StepService };
 
@@ -17,6 +17,9 @@ export function passesOf(
   sentCounts: SentCounts,
 ): ReadonlyMap<string, TransformPass> {
   const passes = new Map<string, TransformPass>();
+  const feedsServer = routes.stages.some(({ stageType, builtin }) =>
+    stageType === "sink" && !findStep("sink", builtin)?.files?.isLocal
+  );
   for (const stage of routes.stages) {
     const stages = routes.passOf(stage.id);
     if (!runsInPass(stage) || stages[0] !== stage) continue;
@@ -24,7 +27,7 @@ export function passesOf(
       const step = stepOf(id);
       return step === undefined ? [] : { id, step };
     });
-    passes.set(stage.id, new TransformPass(members, sentCounts));
+    passes.set(stage.id, new TransformPass(members, sentCounts, feedsServer));
   }
   return passes;
 }
@@ -34,6 +37,8 @@ export class TransformPass {
   constructor(
     private readonly members: readonly Member[],
     private readonly sentCounts: SentCounts,
+    /** Whether a sink of the pipeline writes to a server. */
+    private readonly feedsServer: boolean,
   ) {}
 
   /** A step that has failed gets one call at a time, after its backoff. */
@@ -56,6 +61,10 @@ export class TransformPass {
   ): Promise<CallOutcome<StepRecord>> {
     const { members, sentCounts } = this;
     const joins = members.map(({ id, step: { join } }) => ({ id, join }));
+    // A bulk sink starts a call at the same time. Its server is idle until it has handled a few short answers.
+    if (this.feedsServer && records.length > DELIVERY_LIMITS.batchRecords) {
+      options.slices.startShort();
+    }
     const outcome = await runPass(joins, records, options);
     if ("error" in outcome) {
       const { failedAt, error } = outcome;
