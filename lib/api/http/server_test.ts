@@ -216,3 +216,35 @@ Deno.test("a stopping server answers an upload that ends after it has stopped li
     { posts, stopping: AbortSignal.abort() },
   );
 });
+
+Deno.test("a connection serves one post after another, and its close aborts the open one", async () => {
+  const posts = new PostRoutes(() => Promise.resolve());
+  const bodies: string[] = [];
+  let open: AbortSignal | undefined;
+  posts.add("/push/a", async ({ body, signal }) => {
+    bodies.push(await new Response(ReadableStream.from(body)).text());
+    if (bodies.length === 2) {
+      open = signal;
+      await until("the post is aborted", () => signal?.aborted || undefined);
+    }
+    return { status: 400, body: "refused\n" };
+  });
+  await withServer(
+    async (_server, url) => {
+      const address = { hostname: "127.0.0.1", port: Number(new URL(url).port) };
+      const connection = await Deno.connect(address);
+      const head = "POST /push/a HTTP/1.1\r\nhost: x\r\ncontent-length: 3\r\n\r\n";
+      await connection.write(new TextEncoder().encode(`${head}one`));
+      const response = new Uint8Array(4_096);
+      await connection.read(response);
+      assert.match(new TextDecoder().decode(response), /^HTTP.1.1 400.*connection: keep-alive/is);
+      await connection.write(new TextEncoder().encode(`${head}two`));
+      const signal = await until("the second post is read", () => open);
+      assert.deepEqual([bodies, signal.aborted], [["one", "two"], false]);
+      connection.close();
+      await until("the post is aborted", () => signal.aborted || undefined);
+    },
+    {},
+    { posts },
+  );
+});
