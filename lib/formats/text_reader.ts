@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { doubtOf, type FormatOptions } from "./read_options.ts";
 import { MEMORY_LIMITS, STEP_LIMITS } from "../base/mod.ts";
-import { skipValueInLine } from "../model/record/mod.ts";
+import { skipValue } from "../model/record/mod.ts";
 import { advance, FileRecords, LARGE_BYTES } from "./file_records.ts";
 import {
   ContentError,
@@ -460,7 +460,7 @@ export class TextReader implements RecordReader {
 function jsonEndAt(text: FileText, start: number): number {
   const { scanned, scanned: { bytes } } = text;
   const first = start < bytes.length ? bytes[start] : 0;
-  const end = first === OPEN_BRACE || first === OPEN_BRACKET ? skipValueInLine(scanned, start) : -1;
+  const end = first === OPEN_BRACE || first === OPEN_BRACKET ? skipValue(scanned, start, true) : -1;
   if (end < 0 || end === bytes.length || end - start > LARGE_BYTES) return -1;
   // The LF of a CRLF can be in the next part.
   const isLineEnd = bytes[end] === NEWLINE || (bytes[end] === RETURN && text.lineEnd(end) === end);

@@ -109,13 +109,13 @@ export function evaluating(transform: Transform): Transform {
     (record.isLarge ? parseFirst : transform)(record, missing, context);
 }
 
-/** Streams the outputs, so that the pass can pause before and after the step. */
 function* transformLarge(
   transform: Transform,
   record: StepRecord,
   missing: MissingFields,
   context: EvaluationContext,
 ): OutputStream {
+  yield* record.prepareObject();
   yield* transform(record, missing, context);
 }
 

@@ -18,7 +18,7 @@ import { FileError } from "../../formats/file_text.ts";
 import { JSON_FORMATS } from "../../formats/formats.ts";
 import type { FileRecord } from "../../formats/input.ts";
 import type { ReadOptions } from "../../formats/record_reader.ts";
-import { describeJsonError, isJson, itemsYielding } from "../../model/record/mod.ts";
+import { describeJsonError, isJsonYielding, itemsYielding } from "../../model/record/mod.ts";
 import type { Slices } from "../../steps/in_slices.ts";
 import { isEncoding } from "../../steps/options/schema.ts";
 import { charsetOf, findCharsetConflict } from "./charset.ts";
@@ -188,17 +188,15 @@ export function toRequestError(error: unknown): unknown {
 function* splitJson(text: string, hasLines: boolean): Work<string[]> {
   const limit = RECORD_LIMITS.batchRecords + 1;
   const trimmed = text.trim();
-  if ((!hasLines || trimmed.includes("\n")) && isJson(trimmed)) {
-    if (!trimmed.startsWith("[")) return [trimmed];
-    yield;
-    return (yield* itemsYielding(trimmed, limit)).texts;
+  if ((!hasLines || trimmed.includes("\n")) && (yield* isJsonYielding(trimmed))) {
+    return trimmed.startsWith("[") ? (yield* itemsYielding(trimmed, limit)).texts : [trimmed];
   }
   const payloads: string[] = [];
   for (const line of linesOf(text)) {
     yield;
     if (line === undefined) continue;
     const payload = line.text.trim();
-    if (isJson(payload)) {
+    if (yield* isJsonYielding(payload)) {
       if (payloads.push(payload) < limit) continue;
       break;
     }

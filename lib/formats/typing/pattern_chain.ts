@@ -1,4 +1,4 @@
-import { skipValueInLine, type Utf8Text } from "../../model/record/mod.ts";
+import { skipValue, type Utf8Text } from "../../model/record/mod.ts";
 
 /** A sticky pattern. `chars` has one character for each byte of `scanned`. */
 export type LinePattern = { lastIndex: number; test(chars: string, scanned: Utf8Text): boolean };
@@ -30,7 +30,7 @@ export class PatternChain implements LinePattern {
   test(chars: string, scanned: Utf8Text): boolean {
     for (const pattern of this.#patterns) {
       if (pattern === ANY_JSON) {
-        if ((this.lastIndex = skipValueInLine(scanned, this.lastIndex)) < 0) return false;
+        if ((this.lastIndex = skipValue(scanned, this.lastIndex, true)) < 0) return false;
         continue;
       }
       pattern.lastIndex = this.lastIndex;

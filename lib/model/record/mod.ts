@@ -35,7 +35,7 @@ export * from "./json/json_text.ts";
 export { Layout } from "./json/layout.ts";
 export { Name, NameMap } from "./json/name.ts";
 export { type FieldKey, type FieldValue, joinRow, Row, type TextRow } from "./json/row.ts";
-export { skipValueInLine } from "./json/scan.ts";
+export { skipValue } from "./json/scan.ts";
 export { checkWidth } from "./check_width.ts";
 export { countOutputs, describeGrowth, growthOf, Outputs, outputsOf } from "./outputs.ts";
 export { ENVELOPE_BYTES, RecordError, StepRecord } from "./record.ts";

@@ -31,6 +31,7 @@ import { parseYielding } from "./json/entries.ts";
 import { JsonObject } from "./json/json_object.ts";
 import { parseValue, readAt, withoutSpace } from "./json/read_field.ts";
 import type { Row } from "./json/row.ts";
+import { indexYielding, type JsonIndex } from "./json/scan.ts";
 import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
@@ -305,12 +306,12 @@ export class StepRecord implements ConditionRecord {
     throw new RecordError(explainPayload(this.payload) ?? `the payload is not ${expected}`);
   }
 
-  #findObject(): JsonObject | undefined {
+  #findObject(known?: JsonIndex): JsonObject | undefined {
     if (this.#object !== undefined || this.#isNoObject) return this.#object;
     const origin = this.origin;
     const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
     const row = isAsRead ? origin.records.rowAt(this.#at) : undefined;
-    this.#object = row ? new JsonObject(row) : JsonObject.parse(this.#findUtf8() ?? "");
+    this.#object = row ? new JsonObject(row) : JsonObject.parse(this.#findUtf8() ?? "", known);
     this.#isNoObject = this.#object === undefined;
     return this.#object;
   }
@@ -329,6 +330,12 @@ export class StepRecord implements ConditionRecord {
   /** Whether a step has to pause within this record. */
   get isLarge(): boolean {
     return this.size > STEP_LIMITS.unpausedChars;
+  }
+
+  /** Does the work of `object` in advance. */
+  *prepareObject(): Work<void> {
+    const text = this.#object === undefined ? this.#findUtf8() : undefined;
+    if (text !== undefined) this.#findObject(yield* indexYielding(text));
   }
 
   /** Does the work of `json` in advance, if that would take too long without a pause. */

@@ -21,7 +21,7 @@ import {
 import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
-import { describeJsonError, isJson, itemsYielding, Row } from "../../../model/record/mod.ts";
+import { describeJsonError, isJsonYielding, itemsYielding, Row } from "../../../model/record/mod.ts";
 import type { Slices } from "../../../steps/in_slices.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { RATE_LIMITED } from "../../../steps/http_request.ts";
@@ -173,8 +173,7 @@ export function* readContent(
   freeIfLarge(response.bytes);
   yield;
   const text = whole.trim();
-  const isValid = isJson(text);
-  yield;
+  const isValid = yield* isJsonYielding(text);
   const format = options.format ??
     (isValid ? undefined : formatOfContentType(type)) ?? "json";
   if (text === "") {
@@ -352,7 +351,7 @@ function* itemsWithin(
 
 function* hasJsonLine(text: string): Work<boolean> {
   for (const line of linesOf(text)) {
-    if (line !== undefined && isJson(line.text)) return true;
+    if (line !== undefined && (yield* isJsonYielding(line.text))) return true;
     yield;
   }
   return false;
@@ -368,7 +367,7 @@ function* readLines(body: string, { items: path, maxItems }: Options, host: stri
     if (line === undefined) continue;
     const text = line.text.trim();
     rows.push(text);
-    if (!isJson(text)) {
+    if (!(yield* isJsonYielding(text))) {
       const reason = describeJsonError(text);
       items.push({ text, error: `line ${rows.length} from ${host} is not JSON: ${reason}` });
     } else if (path === PAYLOAD) items.push({ text });

@@ -2,7 +2,7 @@
 import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { parseForExpression } from "../../expressions/mod.ts";
 import { Utf8Text } from "../bytes/utf8_text.ts";
-import { isJson, openerOf } from "./json_text.ts";
+import { isJsonYielding, openerOf } from "./json_text.ts";
 import type { Name } from "./name.ts";
 import { findItems } from "./parts.ts";
 import { Row } from "./row.ts";
@@ -60,8 +60,7 @@ export function* itemsYielding(
 
 /** The form of `parseForExpression` that yields. */
 export function* parseYielding(text: string): Work<unknown> {
-  yield;
-  return isJson(text) ? yield* parseValid(text, 0) : undefined;
+  return (yield* isJsonYielding(text)) ? yield* parseValid(text, 0) : undefined;
 }
 
 function* parseValid(text: string, level: number): Work<unknown> {

@@ -15,6 +15,7 @@ import { InvalidJsonError } from "./json_text.ts";
 import type { Layout } from "./layout.ts";
 import { Name } from "./name.ts";
 import { Row } from "./row.ts";
+import type { JsonIndex } from "./scan.ts";
 
 /**
  * A JSON object that is being edited. Fields that are not edited stay as they were written: numbers keep their
@@ -33,11 +34,11 @@ export class JsonObject {
     this.#scanned = scanned;
   }
 
-  /** Returns undefined if `text` is not a JSON object. */
-  static parse(text: string | Utf8Text): JsonObject | undefined {
+  /** Returns undefined if `text` is not a JSON object. `known`: see `indexObject`. */
+  static parse(text: string | Utf8Text, known?: JsonIndex): JsonObject | undefined {
     const scanned = typeof text === "string" ? Utf8Text.of(text) : text;
     try {
-      const row = Row.parse(scanned);
+      const row = Row.parse(scanned, known);
       return row && new JsonObject(row, scanned);
     } catch (error) {
       if (error instanceof InvalidJsonError) return undefined;

@@ -1,6 +1,7 @@
 /** Checks of JSON that is given as a string. */
+import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { Utf8Text } from "../bytes/utf8_text.ts";
-import { skipSpace, skipValue } from "./scan.ts";
+import { indexYielding, skipSpace, skipValue } from "./scan.ts";
 
 export { quoteString } from "../../expressions/mod.ts";
 
@@ -13,6 +14,13 @@ export class InvalidJsonError extends Error {
 
 export function isJson(text: string | Utf8Text): boolean {
   return findError(typeof text === "string" ? Utf8Text.of(text) : text) === undefined;
+}
+
+export function* isJsonYielding(text: string): Work<boolean> {
+  if (text.length <= STEP_LIMITS.unpausedParseChars) return isJson(text);
+  const encoded = Utf8Text.of(text);
+  const index = yield* indexYielding(encoded);
+  return index !== undefined && skipSpace(encoded, index.end) === encoded.end;
 }
 
 /** The first error of a text that is not JSON, such as `unexpected "}" in line 4, column 1`. */

@@ -15,11 +15,11 @@ const CLOSE_BRACKET = 0x5d;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
-/** Undefined if `text` is no object. */
-export function indexObject(text: Utf8Text): JsonIndex | undefined {
+/** Undefined if `text` is no object. `known`: the index of its value, if that is made already. */
+export function indexObject(text: Utf8Text, known?: JsonIndex): JsonIndex | undefined {
   const start = skipSpace(text, text.start);
   if (!hasByte(text, start, OPEN_BRACE)) return undefined;
-  const index = indexValue(text, start) ?? indexUnchecked(text, start);
+  const index = known ?? indexValue(text, start) ?? indexUnchecked(text, start);
   checkEnd(text, index.end);
   return index;
 }

@@ -57,8 +57,8 @@ export class Row implements TextRow, WrittenNames {
   }
 
   /** Undefined if `text` is no object. Throws InvalidJsonError if its fields cannot be separated. */
-  static parse(text: string | Utf8Text): Row | undefined {
-    const index = indexObject(typeof text === "string" ? Utf8Text.of(text) : text);
+  static parse(text: string | Utf8Text, known?: JsonIndex): Row | undefined {
+    const index = indexObject(typeof text === "string" ? Utf8Text.of(text) : text, known);
     return index && Row.#ofEntry(index, index.root);
   }
 

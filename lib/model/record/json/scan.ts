@@ -1,7 +1,8 @@
 /**
  * The scanner of JSON. It checks bytes as `JSON.parse` checks text, and can note the place of each field in an index.
- * It takes about 1 ns per byte, so it needs no pause. A result below 0 is `~place` of the first error.
+ * A result below 0 is `~place` of the first error.
  */
+import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import type { Utf8Text } from "../bytes/utf8_text.ts";
 
 const TAB = 0x09;
@@ -22,6 +23,8 @@ const SMALL_U = 0x75;
 const OPEN_BRACE = 0x7b;
 /** A closing bracket or brace follows the opening one by so much in ASCII. */
 const TO_CLOSER = 2;
+/** Makes a capital letter small, and a bracket a brace. */
+const CASE_BIT = 0x20;
 /** The bytes of `true`, `null` and `fals`, in little-endian order. */
 const TRUE_WORD = 0x65757274;
 const NULL_WORD = 0x6c6c756e;
@@ -39,14 +42,11 @@ export const ENTRY_INTS = 5;
 
 /** Indexes share a table, which the garbage collector frees after the last of them. So an index never expires. */
 const TABLE_INTS = 8_192;
-let table = new Int32Array(0);
-let tableSize = 0;
-/** The places of the last escape and of the last name with one, in the current scan. */
+const STACK_INTS = 64;
+/** No place has this value. */
+const PAUSED = 0x3fffffff;
+/** The place of the last escape in the current run. */
 let escapeAt = -1;
-let escapedNameAt = -1;
-/** For each open object or list: twice its entry, plus 1 for a list. */
-let opened = new Int32Array(64);
-const KEPT_DEPTH = 65_536;
 
 /**
  * The places of a value and of its fields, in the order of the text. Lists are not entered, which limits an index to
@@ -71,93 +71,143 @@ export class JsonIndex {
   }
 }
 
-/** Checks the value at `start`, and returns its end. */
-export function skipValue(text: Utf8Text, start: number): number {
-  return scan(text, start, false, false);
+class Scanner {
+  #table = new Int32Array(0);
+  /** The start of the current index in the table. */
+  #root = 0;
+  /** For each open object or list: twice its entry, plus 1 for a list. */
+  #stack = new Int32Array(STACK_INTS);
+  #hasEscapedNames = false;
+  /** The state between two runs. Values at `#hiddenDepth` and below get no entry. */
+  #at = 0;
+  #size = 0;
+  #depth = 0;
+  #hiddenDepth = 0;
+
+  start(at: number, isIndexed: boolean): this {
+    this.#at = at;
+    this.#size = this.#depth = 0;
+    this.#hiddenDepth = isIndexed ? PAUSED : 0;
+    this.#hasEscapedNames = false;
+    if (this.#stack.length > TABLE_INTS) this.#stack = new Int32Array(STACK_INTS);
+    return this;
+  }
+
+  /** Returns the end of the value, or PAUSED at the first value after `until`. */
+  run(text: Utf8Text, isLine: boolean, until: number): number {
+    const { bytes, view, end } = text;
+    let stack = this.#stack;
+    let entries = this.#table;
+    let root = this.#root;
+    let at = this.#at;
+    let size = this.#size;
+    let depth = this.#depth;
+    let hiddenDepth = this.#hiddenDepth;
+    let isInObject = isObjectOpen(stack, depth);
+    escapeAt = -1;
+    scanning: while (at <= until) {
+      const nameAt = at = skipAnySpace(text, at, isLine);
+      let nameEnd = at;
+      if (isInObject) {
+        if (byteAt(bytes, at, end) !== QUOTE) return ~at;
+        if ((nameEnd = at = skipString(bytes, view, at, end)) < 0) return at;
+        if (byteAt(bytes, at = skipAnySpace(text, at, isLine), end) !== COLON) return ~at;
+        at = skipAnySpace(text, at + 1, isLine);
+      }
+      const entry = size;
+      if (depth < hiddenDepth) {
+        if (root + (size += ENTRY_INTS) > entries.length) {
+          entries = this.#replaceTable(entry);
+          root = 0;
+        }
+        entries[root + entry + NAME_AT] = nameAt;
+        entries[root + entry + VALUE_AT] = at;
+        if (isInObject) entries[root + entry + NAME_TAG] = tagOf(bytes, nameAt, nameEnd);
+        if (escapeAt > nameAt) this.#hasEscapedNames = true;
+      }
+      const first = byteAt(bytes, at, end);
+      if (first === QUOTE) at = skipString(bytes, view, at, end);
+      else if ((first | CASE_BIT) !== OPEN_BRACE) at = skipScalar(bytes, view, at, end);
+      else {
+        at = skipAnySpace(text, at + 1, isLine);
+        if (byteAt(bytes, at, end) !== first + TO_CLOSER) {
+          if (depth === stack.length) stack = this.#stack = grow(stack, 2 * depth);
+          isInObject = first === OPEN_BRACE;
+          stack[depth++] = entry << 1 | (isInObject ? 0 : 1);
+          if (!isInObject && depth < hiddenDepth) hiddenDepth = depth;
+          continue;
+        }
+        at++;
+      }
+      if (at < 0) return at;
+      for (let ended = entry;;) {
+        if (depth < hiddenDepth) {
+          entries[root + ended + VALUE_END] = at;
+          entries[root + ended + TO_NEXT] = size - ended;
+        }
+        if (depth === 0) return at;
+        const next = byteAt(bytes, at = skipAnySpace(text, at, isLine), end);
+        const closer = (isInObject ? OPEN_BRACE : OPEN_BRACKET) + TO_CLOSER;
+        if (next !== COMMA && next !== closer) return ~at;
+        at++;
+        if (next === COMMA) continue scanning;
+        if (depth === hiddenDepth) hiddenDepth = PAUSED;
+        ended = (stack[--depth] as number) >> 1;
+        isInObject = isObjectOpen(stack, depth);
+      }
+    }
+    this.#at = at;
+    this.#size = size;
+    this.#depth = depth;
+    this.#hiddenDepth = hiddenDepth;
+    return PAUSED;
+  }
+
+  /** After a run that has reached the end of its value. */
+  takeIndex(text: Utf8Text): JsonIndex {
+    const index = new JsonIndex(text, this.#table, this.#root, this.#hasEscapedNames, true);
+    this.#root += this.#table[this.#root + TO_NEXT] as number;
+    if (this.#table.length > TABLE_INTS) this.#replaceTable(0);
+    return index;
+  }
+
+  /** Starts a table with the `keptInts` of an unfinished index. */
+  #replaceTable(keptInts: number): Int32Array<ArrayBuffer> {
+    const kept = this.#table.subarray(this.#root, this.#root + keptInts);
+    this.#root = 0;
+    return this.#table = grow(kept, Math.max(TABLE_INTS, 2 * keptInts));
+  }
 }
 
-/** As `skipValue`, but a line break within the value is an error. */
-export function skipValueInLine(text: Utf8Text, start: number): number {
-  return scan(text, start, false, true);
+const SCANNER = new Scanner();
+
+/** Checks the value at `start`, and returns its end. With `isLine`, a line break within it is an error. */
+export function skipValue(text: Utf8Text, start: number, isLine = false): number {
+  return SCANNER.start(start, false).run(text, isLine, text.end);
 }
 
 /** Checks and indexes the value at `start`. Undefined if it is invalid. */
 export function indexValue(text: Utf8Text, start: number): JsonIndex | undefined {
-  escapeAt = escapedNameAt = -1;
-  const size = scan(text, start, true, false);
-  if (size < 0) return undefined;
-  const index = new JsonIndex(text, table, tableSize, escapedNameAt >= 0, true);
-  tableSize += size;
-  if (table.length > TABLE_INTS) replaceTable(0);
-  return index;
+  const end = SCANNER.start(start, true).run(text, false, text.end);
+  return end < 0 ? undefined : SCANNER.takeIndex(text);
 }
 
-/** Returns the end of the value, or with `isIndexed` the size of its index, which starts at `tableSize`. */
-function scan(text: Utf8Text, start: number, isIndexed: boolean, isLine: boolean): number {
-  const { bytes, view, end } = text;
-  if (opened.length > KEPT_DEPTH) opened = new Int32Array(64);
-  let stack = opened;
-  let entries = table;
-  let root = tableSize;
-  let size = 0;
-  let depth = 0;
-  /** Values at this depth and below get no entry. */
-  let hiddenDepth = isIndexed ? end + 1 : 0;
-  let isInObject = false;
-  for (let at = start;;) {
-    if (byteAt(bytes, at, end) <= SPACE) at = skipSpace(text, at, isLine);
-    const nameAt = at;
-    let nameEnd = at;
-    if (isInObject) {
-      if (byteAt(bytes, at, end) !== QUOTE) return ~at;
-      if ((nameEnd = at = skipString(bytes, view, at, end)) < 0) return at;
-      if (byteAt(bytes, at, end) !== COLON) {
-        if (byteAt(bytes, at = skipSpace(text, at, isLine), end) !== COLON) return ~at;
-      }
-      if (byteAt(bytes, ++at, end) <= SPACE) at = skipSpace(text, at, isLine);
-    }
-    const entry = size;
-    if (depth < hiddenDepth) {
-      if (root + (size += ENTRY_INTS) > entries.length) {
-        entries = replaceTable(entry);
-        root = 0;
-      }
-      entries[root + entry + NAME_AT] = nameAt;
-      entries[root + entry + VALUE_AT] = at;
-      if (isInObject) entries[root + entry + NAME_TAG] = tagOf(bytes, nameAt, nameEnd);
-      if (escapeAt > nameAt) escapedNameAt = nameAt;
-    }
-    const first = byteAt(bytes, at, end);
-    if (first === QUOTE) at = skipString(bytes, view, at, end);
-    else if (first !== OPEN_BRACE && first !== OPEN_BRACKET) at = skipScalar(bytes, view, at, end);
-    else {
-      if (byteAt(bytes, ++at, end) <= SPACE) at = skipSpace(text, at, isLine);
-      if (byteAt(bytes, at, end) !== first + TO_CLOSER) {
-        if (depth === stack.length) stack = opened = copyInto(new Int32Array(2 * depth), stack);
-        isInObject = first === OPEN_BRACE;
-        stack[depth++] = entry << 1 | (isInObject ? 0 : 1);
-        if (!isInObject && depth < hiddenDepth) hiddenDepth = depth;
-        continue;
-      }
-      at++;
-    }
-    if (at < 0) return at;
-    for (let ended = entry;;) {
-      if (depth < hiddenDepth) {
-        entries[root + ended + VALUE_END] = at;
-        entries[root + ended + TO_NEXT] = size - ended;
-      }
-      if (depth === 0) return isIndexed ? size : at;
-      let next = byteAt(bytes, at, end);
-      if (next <= SPACE) next = byteAt(bytes, at = skipSpace(text, at, isLine), end);
-      at++;
-      if (next === COMMA) break;
-      if (next !== (isInObject ? OPEN_BRACE : OPEN_BRACKET) + TO_CLOSER) return ~(at - 1);
-      if (depth === hiddenDepth) hiddenDepth = end + 1;
-      ended = (stack[--depth] as number) >> 1;
-      isInObject = depth > 0 && ((stack[depth - 1] as number) & 1) === 0;
-    }
+/** The form of `indexValue` that yields, for the value at the start of a large text. */
+export function* indexYielding(text: Utf8Text): Work<JsonIndex | undefined> {
+  const scanner = new Scanner().start(text.start, true);
+  for (let until = text.start;; yield) {
+    const end = scanner.run(text, false, until += STEP_LIMITS.unpausedChars);
+    if (end !== PAUSED) return end < 0 ? undefined : scanner.takeIndex(text);
   }
+}
+
+function isObjectOpen(stack: Int32Array, depth: number): boolean {
+  return depth > 0 && ((stack[depth - 1] as number) & 1) === 0;
+}
+
+/** One place for a rare call: V8 compiles `run` again for each of its own that runs for the first time. */
+function skipAnySpace(text: Utf8Text, at: number, isLine: boolean): number {
+  return byteAt(text.bytes, at, text.end) > SPACE ? at : skipSpace(text, at, isLine);
 }
 
 /** Tells most names apart without a look at their bytes. The range has a name with its quotes. */
@@ -166,14 +216,8 @@ export function tagOf(bytes: Uint8Array, start: number, end: number): number {
     bytes[end - 2] as number;
 }
 
-/** Starts a table with the `keptInts` of an unfinished index. */
-function replaceTable(keptInts: number): Int32Array<ArrayBuffer> {
-  const kept = table.subarray(tableSize, tableSize + keptInts);
-  tableSize = 0;
-  return table = copyInto(new Int32Array(Math.max(TABLE_INTS, 2 * keptInts)), kept);
-}
-
-function copyInto(larger: Int32Array<ArrayBuffer>, ints: Int32Array): Int32Array<ArrayBuffer> {
+function grow(ints: Int32Array, length: number): Int32Array<ArrayBuffer> {
+  const larger = new Int32Array(length);
   larger.set(ints);
   return larger;
 }
@@ -234,7 +278,7 @@ function skipScalar(bytes: Uint8Array, view: DataView, start: number, end: numbe
   let at = byteAt(bytes, whole, end) === ZERO ? whole + 1 : skipDigits(bytes, whole, end, ~start);
   if (at < 0) return at;
   if (byteAt(bytes, at, end) === POINT) at = skipDigits(bytes, at + 1, end, at);
-  if ((byteAt(bytes, at, end) | 0x20) !== SMALL_E) return at;
+  if ((byteAt(bytes, at, end) | CASE_BIT) !== SMALL_E) return at;
   const sign = byteAt(bytes, at + 1, end);
   return skipDigits(bytes, sign === PLUS || sign === MINUS ? at + 2 : at + 1, end, at);
 }

@@ -5,7 +5,7 @@ import { itemsOf, membersOf } from "./entries.ts";
 import { JsonObject } from "./json_object.ts";
 import { describeJsonError, isJson } from "./json_text.ts";
 import { Row } from "./row.ts";
-import { indexValue, skipValue, skipValueInLine } from "./scan.ts";
+import { indexValue, indexYielding, skipValue } from "./scan.ts";
 
 const SEED = Number(Deno.env.get("PROPERTY_SEED") ?? 1);
 const SCALARS = [
@@ -107,7 +107,7 @@ Deno.test("a string ends at its quote, and refuses a control character, at each 
 
 Deno.test("a line ends a value that is not complete", () => {
   const endOf = (text: string) =>
-    skipValueInLine(Utf8Text.ofBytes(new TextEncoder().encode(text)), 0);
+    skipValue(Utf8Text.ofBytes(new TextEncoder().encode(text)), 0, true);
   assert.deepEqual(['{"a": [1,\t2]}\n', '{"a":\n1}', "[1\r]"].map(endOf), [13, ~5, ~2]);
 });
 
@@ -150,6 +150,23 @@ Deno.test("an index stays valid while later ones fill its table", () => {
   );
   const rows = texts.map((text) => Row.parse(text)!);
   assert.deepEqual(rows.map(toValue), texts.map(parse));
+});
+
+Deno.test("a scan with pauses gives the index of one without, whatever is scanned meanwhile", () => {
+  const rng = seededRng(SEED);
+  const fields = Array.from({ length: 8_000 }, (_, i) => `"k${i}":${randomJson(rng, 3)}`);
+  const whole = `{"a":{${fields}},"b":[{${fields}}]}`;
+  for (const json of [whole, ...Array.from({ length: 5 }, () => damage(rng, whole))]) {
+    const text = Utf8Text.of(json);
+    const work = indexYielding(text);
+    let next = work.next();
+    let pauseCount = 0;
+    for (; !next.done; next = work.next(), pauseCount++) Row.parse(randomJson(rng, 3));
+    assert.equal(next.value?.end, indexValue(text, 0)?.end);
+    if (json !== whole) continue;
+    assert.ok(pauseCount > 5, `${pauseCount}`);
+    assert.deepEqual(toValue(Row.parse(text, next.value)!), parse(json));
+  }
 });
 
 Deno.test("any depth is checked and indexed without recursion", () => {
