@@ -1,5 +1,4 @@
 /** The outputs of a pass, while they wait for the next stage: their payloads as lines of a few buffers. */
-import { Buffer } from "node:buffer";
 import { DELIVERY_LIMITS, KIB } from "../../base/mod.ts";
 import { ByteOutput } from "./bytes/byte_output.ts";
 import { type Lines, Utf8Text } from "./bytes/utf8_text.ts";
@@ -126,10 +125,10 @@ export class Outputs implements RecordOrigin<StepRecord>, JsonObjects {
     if (pageOwner !== this) return;
     pageOwner = undefined;
     const first = this.#firstOpen;
+    // The ends get their line breaks after the search for those within payloads.
+    const isLines = !NEXT_PAGE.includes(NEWLINE);
     const bytes = NEXT_PAGE.bytes.slice(0, NEXT_PAGE.size);
     NEXT_PAGE.clear();
-    // The ends get their line breaks after the search for those within payloads, which is fastest in a string.
-    const isLines = !Buffer.from(bytes.buffer).toString("latin1").includes("\n");
     for (let at = first; at < this.#ends.length; at++) bytes[this.#ends[at]! - 1] = NEWLINE;
     this.#pages.push({ text: Utf8Text.ofBytes(bytes), first, isLines });
   }

@@ -1,6 +1,6 @@
 /** The `file` sink for JSON lines and CSV, which it appends to. */
 import { formatValue } from "../../../base/config/mod.ts";
-import type { Millis } from "../../../base/mod.ts";
+import { freeBytes, type Millis } from "../../../base/mod.ts";
 import { readRealPath } from "../../../base/paths/mod.ts";
 import type { RecordList } from "../../../model/record/mod.ts";
 import { MissingFields } from "../../../steps/missing_fields.ts";
@@ -204,7 +204,9 @@ export class LineSink implements Step {
       if (written !== undefined && !isDue(written.lines.length)) {
         const { lines, results, added } = written;
         if (added === undefined) {
-          return await appendDurably(file, path, lines, size).then(() => results);
+          await appendDurably(file, path, lines, size);
+          freeBytes(lines);
+          return results;
         }
         if (size <= FILE_LIMITS.csvRewriteBytes) wider = { lines, results, added };
         else {

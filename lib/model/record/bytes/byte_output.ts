@@ -58,6 +58,18 @@ export class ByteOutput {
     this.size = copyRange(view, start, end, this.view, this.size);
   }
 
+  /** Searches four bytes at a time. The runtime's search takes one. */
+  includes(byte: number): boolean {
+    const { view, size } = this;
+    const wanted = Math.imul(byte, 0x01010101);
+    let at = 0;
+    for (; at + 4 <= size; at += 4) {
+      const word = view.getInt32(at, true) ^ wanted;
+      if (((word - 0x01010101) & ~word & 0x80808080) !== 0) return true;
+    }
+    return this.bytes.subarray(at, size).includes(byte);
+  }
+
   /** Valid until the next change. */
   get written(): Buffer {
     return Buffer.from(this.bytes.buffer, 0, this.size);
