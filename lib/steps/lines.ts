@@ -1,8 +1,18 @@
 import { Buffer } from "node:buffer";
-import { CellRows, isJson, type Lines, type RecordList, toJsonLines } from "../model/record/mod.ts";
+import {
+  ByteOutput,
+  CellRows,
+  isJson,
+  type Lines,
+  type RecordList,
+  toJsonLines,
+} from "../model/record/mod.ts";
 import { DONE, rejected, type StepResult, type StepStatus } from "./step.ts";
 import { warnOfTombstone } from "./tombstone.ts";
 
+/** `Buffer.concat` costs more for each part than a second copy of a short one. */
+const MAX_JOINED_PARTS = 100;
+const OUTPUT = new ByteOutput();
 const NEWLINE = 0x0a;
 const NEWLINE_BYTES = Uint8Array.of(NEWLINE);
 
@@ -34,7 +44,17 @@ function encodeCells(records: RecordList): Buffer | undefined {
 
 function encode(parts: Lines): Buffer {
   if (parts.every((part) => typeof part === "string")) return Buffer.from(parts.join(""));
-  return Buffer.concat(parts.map((it) => typeof it === "string" ? Buffer.from(it) : it.toBytes()));
+  if (parts.length <= MAX_JOINED_PARTS) {
+    return Buffer.concat(
+      parts.map((it) => typeof it === "string" ? Buffer.from(it) : it.toBytes()),
+    );
+  }
+  OUTPUT.clear();
+  for (const part of parts) {
+    if (typeof part === "string") OUTPUT.addText(part);
+    else OUTPUT.addPart(part, part.start, part.end);
+  }
+  return OUTPUT.copy();
 }
 
 /** The payload without newlines. JSON has them only between values, where they can be removed. */

@@ -23,16 +23,21 @@ export type Lines = readonly (string | Utf8Text)[];
 
 /** A range of valid UTF-8; immutable. All positions are those in `bytes`. */
 export class Utf8Text {
+  readonly start: number = 0;
+  readonly end: number = 0;
   #text: string | undefined;
 
   /** `bytes` is no Node Buffer, whose views are several times slower. `view` has the same range. */
   constructor(
     readonly bytes: Uint8Array,
     readonly view: DataView,
-    readonly start: number,
-    readonly end: number,
+    start: number,
+    end: number,
     text: string | undefined = undefined,
   ) {
+    // V8 can pass a length or a place as a float. After one such, it would scan with floats for good.
+    this.start = start | 0;
+    this.end = end | 0;
     this.#text = text;
   }
 

@@ -85,7 +85,7 @@ class Scanner {
   #hiddenDepth = 0;
 
   start(at: number, isIndexed: boolean): this {
-    this.#at = at;
+    this.#at = at | 0;
     this.#size = this.#depth = 0;
     this.#hiddenDepth = isIndexed ? PAUSED : 0;
     this.#hasEscapedNames = false;
