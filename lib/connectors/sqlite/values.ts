@@ -79,13 +79,17 @@ export function toValue(json: string, column: SqliteColumn): Value {
   }
 }
 
-/** Converts the strings that are bytes, infinite floats, or times from another SQLite database. */
+/** Converts the strings that are bytes, infinite floats, or times from another SQLite database, and booleans among strings. */
 export function fromField(
   value: Value,
   field: Field | undefined,
   { affinity }: SqliteColumn,
   blobs: boolean,
 ): Value {
+  // For a column of text, only a boolean is an integer. As 1 it would equal the number and the string.
+  if (typeof value === "bigint" && affinity === "text" && field?.type.kind === "string") {
+    return String(value === 1n);
+  }
   if (field === undefined || typeof value !== "string") return value;
   const { type, native, literal } = field;
   const isNumber = type.kind === "float" || type.kind === "decimal";

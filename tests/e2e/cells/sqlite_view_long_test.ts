@@ -26,3 +26,19 @@ Deno.test("the trigger of a SQLite view gets the integers of cells as integers",
     const seen = database.prepare("select id from seen order by rowid").all();
     assert.deepEqual(seen.map(({ id }) => id), ids.map(String));
   }));
+
+Deno.test("booleans among strings stay words in SQLite, as records and as cells", () =>
+  withFolder(async (folder) => {
+    const values = Array.from({ length: 3_000 }, (_, i) => [true, false, "no", 1][i % 4]);
+    const lines = values.map((value) => `${JSON.stringify({ value })}\n`);
+    await Deno.writeTextFile(`${folder}/a.jsonl`, lines.join(""));
+    using _batches = shrinkBatches();
+    using cells = countCells();
+    const args = [`${folder}/a.jsonl`, `${folder}/a.db`];
+    const { code, messages } = await runCopy(args, `${folder}/rejects.jsonl`);
+    assert.equal(code, 0, messages.join("\n"));
+    assert.ok(cells.count > 0);
+    using database = new DatabaseSync(`${folder}/a.db`);
+    const rows = database.prepare("select value from a order by rowid").all();
+    assert.deepEqual(rows.map(({ value }) => value), values.map(String));
+  }));
