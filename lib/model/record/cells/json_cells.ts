@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { ByteOutput } from "../bytes/byte_output.ts";
 import { Utf8Text } from "../bytes/utf8_text.ts";
 import { quoteString } from "../json/json_text.ts";
-import { ENTRY_INTS, indexValue, TO_NEXT, VALUE_AT, VALUE_END } from "../json/scan.ts";
+import { indexValue } from "../json/scan.ts";
 import type { CellReader, LineInput } from "./cell_reader.ts";
 import {
   type CellRows,
@@ -15,12 +15,8 @@ import {
   type RowForm,
   SPECIAL_BYTES,
 } from "./cell_rows.ts";
-
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const SMALL_N = 0x6e;
-const OPEN_BRACKET = 0x5b;
-const OPEN_BRACE = 0x7b;
+import { BACKSLASH, OPEN_BRACE, OPEN_BRACKET, QUOTE, SMALL_N } from "../bytes/ascii.ts";
+import { ENTRY_INTS, TO_NEXT, VALUE_AT, VALUE_END } from "../json/index_entry.ts";
 
 /** What stands before each value of an object, such as `{"id":` and `,"name":`. */
 export class Prefixes extends ByteOutput {

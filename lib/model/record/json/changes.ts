@@ -6,6 +6,7 @@ import { addItem, append, NONE } from "./lists.ts";
 import { Name } from "./name.ts";
 import { findItems } from "./parts.ts";
 import { type FieldKey, type FieldValue, Row } from "./row.ts";
+import { OPEN_BRACKET } from "../bytes/ascii.ts";
 
 /** Returns the new text of a value, or undefined to remove it. */
 export type Edit = (value: string) => string | undefined;
@@ -34,7 +35,6 @@ export interface Change {
   apply(row: Row, places: readonly number[]): Row;
 }
 
-const OPEN_BRACKET = 0x5b;
 const NO_FIELDS = Row.ofNames([], []);
 /** Bytes of items between two yields. */
 const YIELD_BYTES = 4_096;

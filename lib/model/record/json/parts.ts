@@ -4,16 +4,18 @@
  */
 import type { Utf8Text } from "../bytes/utf8_text.ts";
 import { InvalidJsonError, stringOf } from "./json_text.ts";
-import { ENTRY_INTS, indexValue, JsonIndex, skipSpace, skipValue } from "./scan.ts";
-
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const COLON = 0x3a;
-const OPEN_BRACKET = 0x5b;
-const BACKSLASH = 0x5c;
-const CLOSE_BRACKET = 0x5d;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
+import { indexValue, JsonIndex, skipSpace, skipValue } from "./scan.ts";
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  QUOTE,
+} from "../bytes/ascii.ts";
+import { ENTRY_INTS } from "./index_entry.ts";
 
 /** Undefined if `text` is no object. `known`: the index of its value, if that is made already. */
 export function indexObject(text: Utf8Text, known?: JsonIndex): JsonIndex | undefined {

@@ -2,13 +2,8 @@
 import { ABSENT, parseForExpression, parseNumberForExpression } from "../../expressions/mod.ts";
 import { Name } from "./name.ts";
 import type { Row } from "./row.ts";
+import { MINUS, NINE, QUOTE, SMALL_F, SMALL_N, SMALL_T } from "../bytes/ascii.ts";
 
-const QUOTE = 0x22;
-const MINUS = 0x2d;
-const NINE = 0x39;
-const SMALL_F = 0x66;
-const SMALL_N = 0x6e;
-const SMALL_T = 0x74;
 /** A longer number or string is parsed only once. */
 const MAX_SHORT_CHARS = 20;
 const MAX_DECODED_CHARS = 256;

@@ -4,7 +4,9 @@ import { findLayout, type Layout, MAX_SEARCHES, type WrittenNames } from "./layo
 import { addItem, NONE } from "./lists.ts";
 import { hasBytes, Name, type NameMap } from "./name.ts";
 import { indexObject } from "./parts.ts";
-import { ENTRY_INTS, JsonIndex, NAME_AT, NAME_TAG, TO_NEXT, VALUE_AT, VALUE_END } from "./scan.ts";
+import { JsonIndex } from "./scan.ts";
+import { CLOSE_BRACE, COMMA, OPEN_BRACE } from "../bytes/ascii.ts";
+import { ENTRY_INTS, NAME_AT, NAME_TAG, TO_NEXT, VALUE_AT, VALUE_END } from "./index_entry.ts";
 
 /** An object as the JSON texts of its values. They are valid, and have no space around them. */
 export type TextRow = { readonly layout: Layout; readonly values: readonly string[] };
@@ -13,9 +15,6 @@ export type TextRow = { readonly layout: Layout; readonly values: readonly strin
 export type FieldKey = number | Name;
 export type FieldValue = number | string | Row;
 
-const COMMA = 0x2c;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 const NO_INDEX = new JsonIndex(Utf8Text.of(""), new Int32Array(0), 0, false, true);
 const EDITED = -1;
 const OUTPUT = new ByteOutput();

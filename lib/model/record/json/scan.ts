@@ -4,41 +4,33 @@
  */
 import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import type { Utf8Text } from "../bytes/utf8_text.ts";
+import {
+  BACKSLASH,
+  CASE_BIT,
+  COLON,
+  COMMA,
+  FALS_WORD,
+  MINUS,
+  NEWLINE,
+  NULL_WORD,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  PLUS,
+  POINT,
+  QUOTE,
+  RETURN,
+  SMALL_E,
+  SMALL_U,
+  SPACE,
+  TAB,
+  TO_CLOSER,
+  TRUE_WORD,
+  ZERO,
+} from "../bytes/ascii.ts";
+import { ENTRY_INTS, NAME_AT, NAME_TAG, TO_NEXT, VALUE_AT, VALUE_END } from "./index_entry.ts";
 
-const TAB = 0x09;
-const NEWLINE = 0x0a;
-const RETURN = 0x0d;
-const SPACE = 0x20;
-const QUOTE = 0x22;
-const PLUS = 0x2b;
-const COMMA = 0x2c;
-const MINUS = 0x2d;
-const POINT = 0x2e;
-const ZERO = 0x30;
-const COLON = 0x3a;
-const OPEN_BRACKET = 0x5b;
-const BACKSLASH = 0x5c;
-const SMALL_E = 0x65;
-const SMALL_U = 0x75;
-const OPEN_BRACE = 0x7b;
-/** A closing bracket or brace follows the opening one by so much in ASCII. */
-const TO_CLOSER = 2;
-/** Makes a capital letter small, and a bracket a brace. */
-const CASE_BIT = 0x20;
-/** The bytes of `true`, `null` and `fals`, in little-endian order. */
-const TRUE_WORD = 0x65757274;
-const NULL_WORD = 0x6c6c756e;
-const FALS_WORD = 0x736c6166;
 const IS_ESCAPE = toByteSet('"\\/bfnrt');
 const IS_HEX = toByteSet("0123456789abcdefABCDEF");
-
-/** An entry of an index has the start of its name, the range of its value, the distance to the next field, and a tag. */
-export const NAME_AT = 0;
-export const VALUE_AT = 1;
-export const VALUE_END = 2;
-export const TO_NEXT = 3;
-export const NAME_TAG = 4;
-export const ENTRY_INTS = 5;
 
 /** Indexes share a table, which the garbage collector frees after the last of them. So an index never expires. */
 const TABLE_INTS = 8_192;
