@@ -306,6 +306,8 @@ export class TextReader implements RecordReader {
     while (
       records.length < STEP_LIMITS.pushRecords && payloadBytes < STEP_LIMITS.sourceRecordBytes
     ) {
+      // The last line of a part is usually incomplete. To find that out, `cut` would decode all of the part.
+      if (pattern === "json" && ending === "more" && at > 0 && at === text.lastLineStart) break;
       const plainEnd = pattern === "json"
         ? jsonEndAt(text, at)
         : pattern === undefined
@@ -317,8 +319,6 @@ export class TextReader implements RecordReader {
         at = end;
         continue;
       }
-      // The last line of a part is usually incomplete. To find that out, `cut` would decode all of the part.
-      if (pattern === "json" && ending === "more" && at > 0 && at === text.lastLineStart) break;
       const start = text.skipEmptyLines(at);
       if (start > at) lineBreaks += text.countLineBreaks(at, start);
       at = start;
@@ -458,6 +458,8 @@ export class TextReader implements RecordReader {
 
 /** As `plainEndAt`, for an object or a list. */
 function jsonEndAt(text: FileText, start: number): number {
+  // Each new way in which a scan fails makes V8 compile the scanner again.
+  if (start >= text.lastLineStart && text.lineEnd(start) < 0) return -1;
   const { scanned, scanned: { bytes } } = text;
   const first = start < bytes.length ? bytes[start] : 0;
   const end = first === OPEN_BRACE || first === OPEN_BRACKET ? skipValue(scanned, start, true) : -1;

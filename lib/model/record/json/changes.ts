@@ -2,7 +2,7 @@
 import { finish, RECORD_LIMITS, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { unitAt, type Utf8Text } from "../bytes/utf8_text.ts";
 import { InvalidJsonError } from "./json_text.ts";
-import { addItem, append, NONE } from "./lists.ts";
+import { addItem, copyList, newList, NONE } from "./lists.ts";
 import { Name } from "./name.ts";
 import { findItems } from "./parts.ts";
 import { type FieldKey, type FieldValue, Row } from "./row.ts";
@@ -62,7 +62,7 @@ export class Editing implements Change {
 }
 
 function withValues(row: Row, values: readonly Replacement[]): Row {
-  const fields = row.fields.slice();
+  const fields = copyList(row.fields);
   let addedBytes = 0;
   for (const { index, value } of values) {
     addedBytes += row.sizeOf(value) - row.sizeOf(fields[index] as FieldValue);
@@ -72,8 +72,8 @@ function withValues(row: Row, values: readonly Replacement[]): Row {
 }
 
 function withoutFields(row: Row, places: readonly number[]): Row {
-  const keys = new Array<FieldKey>(row.keys.length - places.length);
-  const fields = new Array<FieldValue>(keys.length);
+  const keys = newList<FieldKey>(row.keys.length - places.length);
+  const fields = newList<FieldValue>(keys.length);
   let skipped = 0;
   let addedBytes = keys.length === 0 ? 1 : 0;
   for (let i = 0; i < row.keys.length; i++) {
@@ -99,7 +99,7 @@ export class Renaming implements Change {
       return row;
     }
     if (this.outcome === "missing") this.outcome = "renamed";
-    const keys = row.keys.slice();
+    const keys = copyList(row.keys);
     let addedBytes = 0;
     for (const i of places) {
       keys[i] = this.newName;
@@ -228,7 +228,11 @@ export function setInRow(row: Row, path: Name, value: string): Row | undefined {
 function withField(row: Row, index: number, name: Name, value: FieldValue): Row {
   if (index >= 0) return withValues(row, [{ index, value }]);
   const addedBytes = name.prefix.length + row.sizeOf(value) + Math.min(1, row.keys.length);
-  return row.with(append(row.keys, name), append(row.fields, value), addedBytes);
+  const keys = copyList(row.keys, 1);
+  const fields = copyList(row.fields, 1);
+  keys[row.keys.length] = name;
+  fields[row.keys.length] = value;
+  return row.with(keys, fields, addedBytes);
 }
 
 /** The readers of a row know the type of a value by its first character. */

@@ -1,7 +1,7 @@
 import { ByteOutput } from "../bytes/byte_output.ts";
 import { decodeRange, unitAt, Utf8Text } from "../bytes/utf8_text.ts";
 import { findLayout, type Layout, MAX_SEARCHES, type WrittenNames } from "./layout.ts";
-import { addItem, NONE } from "./lists.ts";
+import { addItem, copyList, newList, NONE } from "./lists.ts";
 import { hasBytes, Name, type NameMap } from "./name.ts";
 import { indexObject } from "./parts.ts";
 import { JsonIndex } from "./scan.ts";
@@ -67,7 +67,7 @@ export class Row implements TextRow, WrittenNames {
     let count = 0;
     let at = entry + ENTRY_INTS;
     for (; at < end; at += entries[at + TO_NEXT] as number) count++;
-    const keys = new Array<number>(count);
+    const keys = newList<number>(count);
     at = entry + ENTRY_INTS;
     for (let i = 0; i < count; at += entries[at + TO_NEXT] as number) keys[i++] = at;
     return new Row(
@@ -138,15 +138,13 @@ export class Row implements TextRow, WrittenNames {
   /** Returns the last field before `end` with this name, or -1. `name` must have its usual prefix. */
   findBefore(end: number, name: Name): number {
     const { keys, index: { entries, hasEscapedNames } } = this;
-    const { tag, text } = name;
+    if (hasEscapedNames) return end === 0 ? -1 : this.layout.names.lastIndexOf(name.text, end - 1);
+    const { tag } = name;
     for (let i = end - 1; i >= 0; i--) {
       const key = keys[i] as FieldKey;
-      const isFound = typeof key !== "number"
-        ? key.text === text
-        : hasEscapedNames
-        ? this.layout.names[i] === text
-        : entries[key + NAME_TAG] === tag && this.#isNamed(key, name);
-      if (isFound) return i;
+      if (typeof key === "object") {
+        if (key === name || key.text === name.text) return i;
+      } else if (entries[key + NAME_TAG] === tag && this.#isNamed(key, name)) return i;
     }
     return -1;
   }
@@ -208,29 +206,33 @@ export class Row implements TextRow, WrittenNames {
     if (this.openerAt(i) !== OPEN_BRACE) return undefined;
     const isIndexed = typeof field === "number" && this.index.isChecked;
     const row = isIndexed ? Row.#ofEntry(this.index, field) : Row.parse(this.bytesAt(i)) as Row;
-    if (!this.#ownsFields) this.#fields = this.#fields.slice();
+    if (!this.#ownsFields) this.#fields = copyList(this.#fields);
     this.#ownsFields = true;
     return (this.#fields as FieldValue[])[i] = row;
   }
 
   /** Adds the text. An edited object has no space between its fields. */
   writeTo(output: ByteOutput): void {
-    if (this.entry !== EDITED) return this.#writeRange(output, this.entry, VALUE_AT, this.entry);
-    const { keys, index: { entries } } = this;
+    const { entry, keys, index: { entries, text } } = this;
+    if (entry !== EDITED) return this.#writeValue(output, entry);
     output.addByte(OPEN_BRACE);
     for (let i = 0; i < keys.length; i++) {
       if (i > 0) output.addByte(COMMA);
       const key = keys[i] as FieldKey;
-      if (typeof key === "number" && this.#isAsScanned(i)) {
-        // Neighbours are copied as one range.
-        while (this.#isAsScanned(i + 1) && this.#followsComma(i + 1)) i++;
-        this.#writeRange(output, key, NAME_AT, keys[i] as number);
+      if (this.#isAsScanned(i)) {
+        // Neighbours with only a comma between them are copied as one range.
+        let end = entries[(key as number) + VALUE_END] as number;
+        while (i + 1 < keys.length && this.#isAsScanned(i + 1)) {
+          if (entries[(keys[i + 1] as number) + NAME_AT] !== end + 1) break;
+          end = entries[(keys[++i] as number) + VALUE_END] as number;
+        }
+        output.addPart(text, entries[(key as number) + NAME_AT] as number, end);
         continue;
       }
-      if (typeof key !== "number") output.addText(key.prefix);
-      else output.addPart(this.index.text, entries[key + NAME_AT]!, entries[key + VALUE_AT]!);
+      if (typeof key === "object") output.addText(key.prefix);
+      else output.addPart(text, entries[key + NAME_AT]!, entries[key + VALUE_AT]!);
       const field = this.#fields[i] as FieldValue;
-      if (typeof field === "number") this.#writeRange(output, field, VALUE_AT, field);
+      if (typeof field === "number") this.#writeValue(output, field);
       else if (typeof field === "string") output.addText(field);
       else field.writeTo(output);
     }
@@ -288,23 +290,16 @@ export class Row implements TextRow, WrittenNames {
   }
 
   #isAsScanned(i: number): boolean {
-    if (i === this.keys.length) return false;
+    const key = this.keys[i] as FieldKey;
     const field = this.#fields[i] as FieldValue;
-    if (typeof field !== "object") return field === this.keys[i];
-    return field.entry === this.keys[i] && field.index === this.index;
+    if (typeof key !== "number") return false;
+    if (typeof field === "number") return field === key;
+    return typeof field === "object" && field.entry === key && field.index === this.index;
   }
 
-  /** Whether only a comma stands between a field and the one before it, in the scanned text. */
-  #followsComma(i: number): boolean {
-    const { keys, index: { entries } } = this;
-    const end = entries[(keys[i - 1] as number) + VALUE_END] as number;
-    return entries[(keys[i] as number) + NAME_AT] === end + 1;
-  }
-
-  /** Copies from the name or the value of the entry `first` to the end of `last`. */
-  #writeRange(output: ByteOutput, first: number, from: number, last: number): void {
+  #writeValue(output: ByteOutput, entry: number): void {
     const { entries, text } = this.index;
-    output.addPart(text, entries[first + from] as number, entries[last + VALUE_END] as number);
+    output.addPart(text, entries[entry + VALUE_AT] as number, entries[entry + VALUE_END] as number);
   }
 }
 

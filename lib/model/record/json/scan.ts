@@ -98,13 +98,18 @@ class Scanner {
     let isInObject = isObjectOpen(stack, depth);
     escapeAt = -1;
     scanning: while (at <= until) {
-      const nameAt = at = skipAnySpace(text, at, isLine);
+      let first = byteAt(bytes, at, end);
+      if (first <= SPACE) first = byteAt(bytes, at = skipSpace(text, at, isLine), end);
+      const nameAt = at;
       let nameEnd = at;
       if (isInObject) {
-        if (byteAt(bytes, at, end) !== QUOTE) return ~at;
+        if (first !== QUOTE) return ~at;
         if ((nameEnd = at = skipString(bytes, view, at, end)) < 0) return at;
-        if (byteAt(bytes, at = skipAnySpace(text, at, isLine), end) !== COLON) return ~at;
-        at = skipAnySpace(text, at + 1, isLine);
+        if (byteAt(bytes, at, end) !== COLON) {
+          if (byteAt(bytes, at = skipSpace(text, at, isLine), end) !== COLON) return ~at;
+        }
+        first = byteAt(bytes, ++at, end);
+        if (first <= SPACE) first = byteAt(bytes, at = skipSpace(text, at, isLine), end);
       }
       const entry = size;
       if (depth < hiddenDepth) {
@@ -117,11 +122,10 @@ class Scanner {
         if (isInObject) entries[root + entry + NAME_TAG] = tagOf(bytes, nameAt, nameEnd);
         if (escapeAt > nameAt) this.#hasEscapedNames = true;
       }
-      const first = byteAt(bytes, at, end);
       if (first === QUOTE) at = skipString(bytes, view, at, end);
       else if ((first | CASE_BIT) !== OPEN_BRACE) at = skipScalar(bytes, view, at, end);
       else {
-        at = skipAnySpace(text, at + 1, isLine);
+        if (byteAt(bytes, ++at, end) <= SPACE) at = skipSpace(text, at, isLine);
         if (byteAt(bytes, at, end) !== first + TO_CLOSER) {
           if (depth === stack.length) stack = this.#stack = grow(stack, 2 * depth);
           isInObject = first === OPEN_BRACE;
@@ -138,11 +142,11 @@ class Scanner {
           entries[root + ended + TO_NEXT] = size - ended;
         }
         if (depth === 0) return at;
-        const next = byteAt(bytes, at = skipAnySpace(text, at, isLine), end);
-        const closer = (isInObject ? OPEN_BRACE : OPEN_BRACKET) + TO_CLOSER;
-        if (next !== COMMA && next !== closer) return ~at;
+        let next = byteAt(bytes, at, end);
+        if (next <= SPACE) next = byteAt(bytes, at = skipSpace(text, at, isLine), end);
         at++;
         if (next === COMMA) continue scanning;
+        if (next !== (isInObject ? OPEN_BRACE : OPEN_BRACKET) + TO_CLOSER) return ~(at - 1);
         if (depth === hiddenDepth) hiddenDepth = PAUSED;
         ended = (stack[--depth] as number) >> 1;
         isInObject = isObjectOpen(stack, depth);
@@ -197,11 +201,6 @@ function isObjectOpen(stack: Int32Array, depth: number): boolean {
   return depth > 0 && ((stack[depth - 1] as number) & 1) === 0;
 }
 
-/** One place for a rare call: V8 compiles `run` again for each of its own that runs for the first time. */
-function skipAnySpace(text: Utf8Text, at: number, isLine: boolean): number {
-  return byteAt(text.bytes, at, text.end) > SPACE ? at : skipSpace(text, at, isLine);
-}
-
 /** Tells most names apart without a look at their bytes. The range has a name with its quotes. */
 export function tagOf(bytes: Uint8Array, start: number, end: number): number {
   return (end - start & 0x3fff) << 16 | (bytes[start + 1] as number) << 8 |
@@ -229,7 +228,7 @@ export function skipSpace({ bytes, end }: Utf8Text, start: number, isLine = fals
 
 function skipString(bytes: Uint8Array, view: DataView, start: number, end: number): number {
   let at = start + 1;
-  for (; at + 4 <= end; at += 4) {
+  for (const last = end - 4 | 0; at <= last; at = at + 4 | 0) {
     // The lowest set bit marks the first quote, backslash or control character among four bytes.
     const word = view.getInt32(at, true);
     const marks = ((word ^ 0x02020202) - 0x21212121 | (word ^ 0x5c5c5c5c) - 0x01010101) & ~word &
