@@ -30,6 +30,8 @@ export class Outputs implements RecordOrigin<StepRecord>, JsonObjects {
   readonly #pages: Page[] = [];
   /** The first output in `NEXT_PAGE`. */
   #firstOpen = 0;
+  /** Whether all new payloads are valid objects. */
+  #areObjects = true;
   #list: RecordList | undefined;
 
   constructor(private readonly inputs: RecordList) {}
@@ -52,6 +54,7 @@ export class Outputs implements RecordOrigin<StepRecord>, JsonObjects {
       NEXT_PAGE.addByte(0);
       this.#pageNumbers.push(this.#pages.length);
       this.#shapes.push(output.shape);
+      this.#areObjects &&= output.isKnownObject;
     } else return result;
     this.#ends.push(NEXT_PAGE.size);
     this.#indexes.push(output.index);
@@ -72,7 +75,9 @@ export class Outputs implements RecordOrigin<StepRecord>, JsonObjects {
   recordAt(at: number): StepRecord {
     const input = this.inputs.at(this.#positions[at] as number);
     const payload = this.textAt(at);
-    return payload ? input.restore(payload, this.sizeAt(at), this.shapeAt(at)) : input;
+    return payload
+      ? input.restore(payload, this.sizeAt(at), this.shapeAt(at), this.#areObjects)
+      : input;
   }
 
   /** Undefined if the pass has not changed the record. */

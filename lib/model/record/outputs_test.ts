@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { NO_BYTES } from "../../base/mod.ts";
+import { JsonObject } from "./json/json_object.ts";
 import { Outputs, outputsOf } from "./outputs.ts";
 import { StepRecord } from "./record.ts";
 import { RecordList } from "./record_list.ts";
@@ -35,4 +36,15 @@ Deno.test("an output with a line break is no line", () => {
   const add = startPass(2);
   const list = outputsOf([add(0, "{}"), add(1, "{\n}")]);
   assert.deepEqual([list.lines(), list.at(1).text], [undefined, "{\n}"]);
+});
+
+Deno.test("an output counts as a valid object only if it is one", () => {
+  const cases = [['{"a":1}', true], ['{"a":{"b":NaN}}', false]] as const;
+  for (const [text, isValid] of cases) {
+    const input = new StepRecord(NO_BYTES);
+    const outputs = new Outputs(RecordList.of([input]));
+    const records = [input.withPayload(JsonObject.parse(text)!)];
+    const [output] = outputsOf([outputs.add(0, input, { kind: "outputs", records })]);
+    assert.deepEqual([output?.isKnownObject, output?.isValidObject], [isValid, isValid]);
+  }
 });

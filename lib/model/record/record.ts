@@ -74,6 +74,7 @@ export class StepRecord implements ConditionRecord {
   #object: JsonObject | undefined;
   /** Set once the payload has been found to be no object. */
   #isNoObject = false;
+  #isKnownObject = false;
   #json: unknown = NOT_PARSED;
   /** Of a new payload, or of a stored record. */
   #shape: Shape | undefined;
@@ -165,7 +166,7 @@ export class StepRecord implements ConditionRecord {
 
   findField(path: readonly string[]): unknown {
     if (this.#json !== NOT_PARSED) return undefined;
-    const value = readAt(this.validRow, path, parseValue);
+    const value = readAt(this.#validRow, path, parseValue);
     const { shape } = this;
     if (shape === undefined) return value;
     // A loop can read a list or map many times, so its floats are converted once, with the whole payload.
@@ -174,12 +175,12 @@ export class StepRecord implements ConditionRecord {
   }
 
   hasField(path: readonly string[]): boolean | undefined {
-    const found = readAt(this.validRow, path, isThere);
+    const found = readAt(this.#validRow, path, isThere);
     return found === ABSENT ? false : found;
   }
 
   findText(path: readonly string[]): string | undefined {
-    const text = path.length === 0 ? this.text : readAt(this.validRow, path, textOf);
+    const text = path.length === 0 ? this.text : readAt(this.#validRow, path, textOf);
     return typeof text === "string" ? withoutSpace(text) : undefined;
   }
 
@@ -188,8 +189,18 @@ export class StepRecord implements ConditionRecord {
     return this.#findObject()?.row;
   }
 
+  /** Whether the payload is a valid object. An output of steps needs no scan for that. */
+  get isValidObject(): boolean {
+    return this.isKnownObject || this.#validRow !== undefined;
+  }
+
+  /** Whether a scan has found the payload, or the one that it is made of, to be a valid object. */
+  get isKnownObject(): boolean {
+    return this.#isKnownObject || this.#object?.isChecked === true;
+  }
+
   /** Undefined unless the payload is a valid object. */
-  get validRow(): Row | undefined {
+  get #validRow(): Row | undefined {
     const object = this.#findObject();
     return object?.isChecked ? object.row : undefined;
   }
@@ -358,9 +369,15 @@ export class StepRecord implements ConditionRecord {
   }
 
   /** A version of this record, from what `writePayload` has added. */
-  restore(payload: Utf8Text, size: number, shape: Shape | undefined): StepRecord {
+  restore(
+    payload: Utf8Text,
+    size: number,
+    shape: Shape | undefined,
+    isObject: boolean,
+  ): StepRecord {
     const record = this.#withOrigin(this.origin, this.#rare?.firstPayload, "");
     record.#isChanged = true;
+    record.#isKnownObject = isObject;
     record.#utf8 = payload;
     record.#payloadSize = payload.size;
     record.size = size;

@@ -21,7 +21,12 @@ import {
 import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
-import { describeJsonError, isJsonYielding, itemsYielding, Row } from "../../../model/record/mod.ts";
+import {
+  describeJsonError,
+  isJsonYielding,
+  itemsYielding,
+  Row,
+} from "../../../model/record/mod.ts";
 import type { Slices } from "../../../steps/in_slices.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { RATE_LIMITED } from "../../../steps/http_request.ts";

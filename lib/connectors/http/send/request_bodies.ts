@@ -140,7 +140,7 @@ function toBytes(item: Item): Uint8Array {
 }
 
 function fromPayload(record: StepRecord, batch: Options["batch"]): Item | StepResult {
-  if (batch === "json" && record.validRow !== undefined) return record.text;
+  if (batch === "json" && record.isValidObject) return record.text;
   const text = record.knownText;
   if (batch === "none") return text ?? record.payload;
   if (batch === "lines" && text && !text.includes("\n")) return text;
@@ -155,8 +155,8 @@ function fromPayload(record: StepRecord, batch: Options["batch"]): Item | StepRe
 
 /** JSON has line breaks only between its values. Throws RecordError. */
 function jsonLineOf(record: StepRecord): string {
-  const { text, validRow } = record;
-  if (validRow !== undefined || isJson(text)) return text.replaceAll(/[\r\n]/g, "").trim();
+  const { text, isValidObject } = record;
+  if (isValidObject || isJson(text)) return text.replaceAll(/[\r\n]/g, "").trim();
   throw new RecordError(explainPayload(record.payload) ?? "the payload is not JSON; set body.item");
 }
 

@@ -3,7 +3,7 @@ import { KIB } from "../../../base/mod.ts";
 
 /** A loop decodes or encodes a short text faster than a call of the runtime. */
 const LOOP_DECODED_BYTES = 8;
-const LOOP_ENCODED_CHARS = 64;
+const LOOP_ENCODED_CHARS = 32;
 /** A decoder costs more per call than a Buffer, and less per byte. */
 const DECODER_BYTES = 256;
 const POOL_BYTES = 32 * KIB;

@@ -5,7 +5,7 @@ import { addItem, copyList, newList, NONE } from "./lists.ts";
 import { hasBytes, Name, type NameMap } from "./name.ts";
 import { indexObject } from "./parts.ts";
 import { JsonIndex } from "./scan.ts";
-import { CLOSE_BRACE, COMMA, OPEN_BRACE } from "../bytes/ascii.ts";
+import { OPEN_BRACE } from "../bytes/ascii.ts";
 import { ENTRY_INTS, NAME_AT, NAME_TAG, TO_NEXT, VALUE_AT, VALUE_END } from "./index_entry.ts";
 
 /** An object as the JSON texts of its values. They are valid, and have no space around them. */
@@ -215,28 +215,37 @@ export class Row implements TextRow, WrittenNames {
   writeTo(output: ByteOutput): void {
     const { entry, keys, index: { entries, text } } = this;
     if (entry !== EDITED) return this.#writeValue(output, entry);
-    output.addByte(OPEN_BRACE);
+    // Strings that follow each other are encoded with one call.
+    let pending = "{";
     for (let i = 0; i < keys.length; i++) {
-      if (i > 0) output.addByte(COMMA);
       const key = keys[i] as FieldKey;
-      if (this.#isAsScanned(i)) {
+      const field = this.#fields[i] as FieldValue;
+      if (i > 0) pending += ",";
+      if (typeof key === "object") pending += key.prefix;
+      if (typeof key === "object" && typeof field === "string") {
+        pending += field;
+        continue;
+      }
+      output.addText(pending);
+      pending = "";
+      if (typeof key === "number" && this.#isAsScanned(i)) {
         // Neighbours with only a comma between them are copied as one range.
-        let end = entries[(key as number) + VALUE_END] as number;
+        let end = entries[key + VALUE_END] as number;
         while (i + 1 < keys.length && this.#isAsScanned(i + 1)) {
           if (entries[(keys[i + 1] as number) + NAME_AT] !== end + 1) break;
           end = entries[(keys[++i] as number) + VALUE_END] as number;
         }
-        output.addPart(text, entries[(key as number) + NAME_AT] as number, end);
+        output.addPart(text, entries[key + NAME_AT] as number, end);
         continue;
       }
-      if (typeof key === "object") output.addText(key.prefix);
-      else output.addPart(text, entries[key + NAME_AT]!, entries[key + VALUE_AT]!);
-      const field = this.#fields[i] as FieldValue;
+      if (typeof key === "number") {
+        output.addPart(text, entries[key + NAME_AT]!, entries[key + VALUE_AT]!);
+      }
       if (typeof field === "number") this.#writeValue(output, field);
-      else if (typeof field === "string") output.addText(field);
+      else if (typeof field === "string") pending = field;
       else field.writeTo(output);
     }
-    output.addByte(CLOSE_BRACE);
+    output.addText(`${pending}}`);
   }
 
   toString(): string {
