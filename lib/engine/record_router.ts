@@ -64,7 +64,7 @@ export type RecordRouterOptions = LogEnv & {
   readonly hasLateWrites?: boolean;
   /** Replaces the limit of that name in `RECORD_LIMITS`. */
   readonly unstoredSourceBytes?: number | undefined;
-  /** Replaces the limit of that name in `DELIVERY_LIMITS`, for how far a source reads ahead. */
+  /** Replaces the limit of that name in `DELIVERY_LIMITS` as the read-ahead of a source. */
   readonly batchBytes?: number | undefined;
   /** `records.owner_timeout_secs`. */
   readonly ownerTimeoutMs?: Millis;

@@ -17,7 +17,7 @@ const LONG_MS = 10 * RECORD_LIMITS.finishingMs;
 type ReadingOptions = {
   readonly partitionCount?: number;
   readonly onRead?: (node: TestNode) => unknown;
-  /** How long the source reads before the test goes on. */
+  /** How long the source reads before the test continues. */
   readonly durationMs?: number;
 };
 type Reading = { readonly node: TestNode; readonly time: VirtualTime; count: number };

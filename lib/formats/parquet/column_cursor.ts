@@ -7,7 +7,7 @@ import type { ChunkPages, Page } from "./pages.ts";
 
 export class ColumnCursor {
   #page: Page | undefined;
-  /** Those of the page. Each value needs them, and a field is read faster. */
+  /** The levels of the page. Each value needs them, and a field is read faster. */
   #definitions = NO_LEVELS;
   #count = 0;
   #at = 0;

@@ -10,13 +10,13 @@ import {
 import type { Block } from "../block_reader.ts";
 import type { RowReader } from "./rows.ts";
 
-/** Of the rows as JSON. */
+/** The size of a block, with its rows as JSON. */
 const BLOCK_BYTES = STEP_LIMITS.pushBytes / 4;
 
 export class OpenBlock {
   /** With the rows that were taken. */
   totalCount = 0;
-  /** Of the whole rows. */
+  /** The number of complete rows. */
   #count = 0;
   #errors = new Map<number, string>();
   /** About what the names add to a row as JSON. */

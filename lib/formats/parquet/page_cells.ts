@@ -5,7 +5,7 @@ import { ByteArrays, type Column, type Values } from "./page_values.ts";
 
 export const ONE_COLUMN: RowForm = { names: ["value"], shape: undefined };
 
-/** Of the cells that a dictionary keeps. Further entries are converted at each use. */
+/** The size of the cells that a dictionary keeps. Further entries are converted at each use. */
 const KEPT_BYTES = 4 * 1024 ** 2;
 
 export class PageCells {

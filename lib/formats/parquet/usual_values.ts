@@ -26,7 +26,7 @@ const DAY_SECONDS = 86_400;
 export function usualWriterOf(element: SchemaElement, type: FieldType): WriteUsual | undefined {
   if (element.type === "DOUBLE") return writeDouble;
   const write = element.type === "INT96" ? undefined : numberWriterOf(type);
-  // The largest date stands for infinity.
+  // The largest date means infinity.
   const limit = type.kind === "date" ? MAX_INT32 - 1 : Number.MAX_SAFE_INTEGER;
   return write && ((value, rows) => {
     const number = value instanceof Uint8Array ? readBigEndian(value) : Number(value ?? NaN);

@@ -45,7 +45,7 @@ export type SourceDetails = {
 
 /** Describes ranges that are the rows of a table: lines of PostgreSQL's `COPY`, or stored cells. */
 export type BulkRows = {
-  /** Of the table, if they are lines. */
+  /** The shape of the table, if the ranges are lines. */
   readonly shape?: Shape;
   /** About how much larger a payload is than its range. */
   readonly addedBytesAt: (index: number) => number;

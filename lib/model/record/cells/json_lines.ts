@@ -9,7 +9,7 @@ const CLOSE_BRACE = 0x7d;
 /** The bytes of `null`, in little-endian order. */
 const NULL_WORD = 0x6c6c756e;
 const NULL_BYTES = 4;
-/** Of the longest escape. */
+/** The size of the longest escape. */
 const ESCAPE_BYTES = 6;
 /** The escape that `JSON.stringify` writes for each byte; undefined if it needs none. */
 const ESCAPES: readonly (string | undefined)[] = Array.from({ length: 256 }, (_, byte) => {

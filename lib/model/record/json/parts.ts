@@ -58,7 +58,7 @@ function indexUnchecked(text: Utf8Text, open: number): JsonIndex {
     at = skipSpace(text, valueEnd);
   } while (hasByte(text, at, COMMA));
   const root = [open, open, skipByte(text, at, CLOSE_BRACE), ENTRY_INTS + fields.length, 0];
-  // Its names have no tags, so they are compared as those with escapes are.
+  // The names of this index have no tags, so they are compared as those with escapes are.
   return new JsonIndex(text, new Int32Array(root.concat(fields)), 0, true, false);
 }
 

@@ -6,7 +6,7 @@ type Compat = {
   support: { chrome: unknown; firefox: unknown; ie?: unknown };
 };
 
-/** Its other fields are named after the parts of the feature. */
+/** The other fields of a feature are named after its parts. */
 type Feature = { name: string; __compat: Compat };
 
 type Features = Readonly<Record<string, object>>;
