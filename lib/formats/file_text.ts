@@ -164,7 +164,7 @@ export class FileText {
     this.scanned = Utf8Text.ofBytes(bytes);
   }
 
-  /** One character per byte, for searching. */
+  /** The bytes as a string with one character per byte, for searching. */
   get chars(): string {
     return this.#chars ??= this.bytes.toString("latin1");
   }

@@ -456,7 +456,7 @@ export class TextReader implements RecordReader {
   }
 }
 
-/** As `plainEndAt`, for an object or a list. */
+/** Returns the end of the object or list that fills the line at `start`, or -1. */
 function jsonEndAt(text: FileText, start: number): number {
   // Each new way in which a scan fails makes V8 compile the scanner again.
   if (start >= text.lastLineStart && text.lineEnd(start) < 0) return -1;

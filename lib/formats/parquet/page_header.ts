@@ -8,7 +8,7 @@ export type PageHeader = {
   size: number;
   fullSize: number;
   crc: number | undefined;
-  /** Of values, nulls and empty lists. */
+  /** The number of values, including nulls and empty lists. */
   count: number;
   encoding: string;
   definitionEncoding: string;

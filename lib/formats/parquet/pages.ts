@@ -12,7 +12,7 @@ import { ThriftReader } from "./thrift.ts";
 
 export type Page =
   & {
-    /** Of values, nulls and empty lists. */
+    /** The number of values, including nulls and empty lists. */
     readonly count: number;
     /** Empty if every level is 0. */
     readonly definitions: Uint16Array;

@@ -50,7 +50,7 @@ Deno.test("a usual value of a file is written as its converter writes it", () =>
   }
 });
 
-Deno.test("a date is usual unless it stands for infinity", () => {
+Deno.test("a date is usual unless it means infinity", () => {
   const element = { name: "day", type: "INT32", converted_type: "DATE" } as const;
   for (const days of [0, -1, 20_000, -800_000, 3_000_000, 2 ** 31 - 2]) {
     assert.ok(writeChecked(element, days));

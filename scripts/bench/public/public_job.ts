@@ -1,4 +1,4 @@
-/** One job on one set of public records, from a file to a file, with each program. */
+/** Runs one job on one set of public records, from a file to a file, with each program. */
 import { fromFileUrl, join } from "@std/path";
 import { runMeasured } from "../pipelines/copy/measure.ts";
 import { bentoFileConfig } from "../pipelines/file_job.ts";

@@ -53,7 +53,7 @@ export class JsonCells implements CellReader {
     return this.addObject(new Utf8Text(bytes, view, start, end), rows);
   }
 
-  /** As `addRow`. */
+  /** Adds the object in `text` as a row. Returns false if it is unusual. */
   addObject(text: Utf8Text, rows: CellRows): boolean {
     const { bytes: names, ends } = this.#prefixes ??= prefixesOf(this.form);
     const { bytes } = text;

@@ -20,7 +20,7 @@ export class StoredCells {
   readonly addedBytes: number;
   readonly #form: RowForm;
   readonly #content: Uint8Array;
-  /** As those of `CellRows`. */
+  /** The ends and kinds of the cells, encoded like `CellRows.ends`. */
   readonly #ends: Int32Array;
   /** Start and end of each row in the content. */
   readonly #ranges: Uint32Array;

@@ -126,7 +126,7 @@ function changeField(given: Row, name: Name, change: Change): Row {
   return row;
 }
 
-/** As `changeRow`. It yields within long lists. */
+/** Changes the row like `changeRow`, and yields within long lists. */
 export function* changeRowYielding(given: Row, path: Name, change: Change): Work<Row> {
   const places = given.findAll(path);
   const row = places.length === 0 ? given : change.apply(given, places);

@@ -43,12 +43,12 @@ export class Name {
     return this.#bytes ??= ENCODER.encode(this.prefix);
   }
 
-  /** That of an index for this name, if `prefix` has no space. */
+  /** The tag that an index has for this name, if `prefix` has no space. */
   get tag(): number {
     return this.#tag >= 0 ? this.#tag : this.#tag = tagOf(this.bytes, 0, this.bytes.length - 1);
   }
 
-  /** One for each dot, since a name can contain dots too. */
+  /** The path split at each of its dots, since a name can contain dots too. */
   get splits(): readonly Split[] {
     return this.#splits ??= Array.from(this.text.matchAll(/\./g), ({ index }) => ({
       head: new Name(this.text.slice(0, index)),

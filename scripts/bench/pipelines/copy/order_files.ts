@@ -7,7 +7,7 @@ import { runMeasured } from "./measure.ts";
 
 export const NULL_WORD = "NA";
 
-/** One value in 23 is `NULL_WORD`, in every column. */
+/** Writes orders in which every column has `NULL_WORD` as one value in 23. */
 export async function writeCsvWithNulls(dir: string, count: number): Promise<string> {
   const path = join(dir, "nulls.csv");
   await Deno.writeTextFile(path, `${FIELDS.join()}\n`);
