@@ -54,3 +54,10 @@ export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";
 export { isReplica } from "./target_tables.ts";
 export { sourceOfChanges } from "./target_tables.ts";
 export { listKeyScopes } from "./key_scopes.ts";
+export {
+  bindJobValues,
+  describeJobTraits,
+  type JobTraits,
+  type JobValues,
+  usesPeriod,
+} from "./job_values.ts";
