@@ -9,6 +9,7 @@ export * from "./dns.ts";
 export * from "./grpc.ts";
 export * from "./history.ts";
 export * from "./http.ts";
+export * from "./jobs.ts";
 export * from "./log.ts";
 export * from "./memory.ts";
 export * from "./multiline.ts";

@@ -1,4 +1,4 @@
-/** Compiles Pipeline manifests to specifications. */
+/** Compiles the manifests of pipelines and jobs to specifications. */
 import type { FieldError } from "../../base/mod.ts";
 import { closestMatch, didYouMean, formatPath, valueAt } from "../../base/config/mod.ts";
 import {
@@ -10,6 +10,8 @@ import {
   type StageType,
   validatePipeline,
 } from "../pipeline/mod.ts";
+import type { JobSettings } from "../job/mod.ts";
+import { toJobSettings } from "./job_schema.ts";
 import { DefinitionIndex, type ParsedStep, type StepKind } from "./definition_index.ts";
 import type { Location, ManifestError } from "./manifest_error.ts";
 import { manifestKey, type ParsedManifest } from "./parse.ts";
@@ -24,7 +26,7 @@ import {
   toService,
 } from "./processors.ts";
 import { pipelineId } from "./pipeline_id.ts";
-import { type PipelineManifest, retryOfDlq } from "./schema.ts";
+import { type JobManifest, type PipelineManifest, retryOfDlq } from "./schema.ts";
 import type { ServedSteps } from "./served_steps.ts";
 import type { StepCatalog } from "./step_catalog.ts";
 import type { BuiltInStep, InlineStep, StepDefinition } from "./step_schema.ts";
@@ -43,8 +45,11 @@ export type CompiledPipeline = {
   readonly warnings: readonly ManifestError[];
 };
 
+export type CompiledJob = CompiledPipeline & { readonly settings: JobSettings };
+
 type CompileResult = {
   readonly pipelines: readonly CompiledPipeline[];
+  readonly jobs: readonly CompiledJob[];
   readonly errors: readonly ManifestError[];
 };
 
@@ -58,7 +63,7 @@ const STAGE_TYPES: Readonly<Record<StepKind, StageType>> = {
 const DESCRIPTION = "description";
 
 /**
- * Compiles all pipelines in `manifests`. References to `invalidKeys`, manifests with errors of their
+ * Compiles all pipelines and jobs in `manifests`. References to `invalidKeys`, manifests with errors of their
  * own, are not reported as missing.
  */
 export function compilePipelines(
@@ -69,18 +74,24 @@ export function compilePipelines(
 ): CompileResult {
   const definitions = new DefinitionIndex(manifests, invalidKeys);
   const pipelines: CompiledPipeline[] = [];
+  const jobs: CompiledJob[] = [];
   const errors: ManifestError[] = [];
   for (const { manifest, document } of manifests) {
-    if (manifest.kind !== "Pipeline") continue;
+    if (manifest.kind !== "Pipeline" && manifest.kind !== "Job") continue;
     const compiler = new PipelineCompiler(manifest, document, definitions, steps, served);
     const spec = compiler.compile();
     errors.push(...compiler.errors);
     if (spec === undefined) continue;
     const setsEnabled = manifest.spec.enabled !== undefined;
     const { warnings, unnamedIds } = compiler;
-    pipelines.push({ spec, unnamedIds, setsEnabled, location: document.locationOf([]), warnings });
+    const compiled = { spec, unnamedIds, setsEnabled, location: document.locationOf([]), warnings };
+    if (manifest.kind === "Pipeline") pipelines.push(compiled);
+    else {
+      const settings = toJobSettings(manifest.spec, manifest.metadata.namespace);
+      jobs.push({ ...compiled, settings });
+    }
   }
-  return { pipelines, errors };
+  return { pipelines, jobs, errors };
 }
 
 type PipelineStep = {
@@ -115,7 +126,7 @@ class PipelineCompiler {
   #chosenIds: ReadonlySet<string | undefined> | undefined;
 
   constructor(
-    readonly manifest: PipelineManifest,
+    readonly manifest: PipelineManifest | JobManifest,
     readonly document: YamlDocument,
     readonly definitions: DefinitionIndex,
     readonly steps: StepCatalog,
@@ -125,6 +136,7 @@ class PipelineCompiler {
   /** Returns undefined if there are errors, here or in a referenced manifest. */
   compile(): PipelineSpec | undefined {
     const { metadata, spec } = this.manifest;
+    const alerts = this.manifest.kind === "Pipeline" ? this.manifest.spec.alerts : undefined;
     const stages = this.#steps().map((one) => ({ ...one, id: this.#addStage(one) }));
     let previous = stages.filter(({ kind }) => kind === "Source").map(({ id }) => id);
     for (const stage of stages) {
@@ -143,7 +155,7 @@ class PipelineCompiler {
       maxBufferedRecords: spec.maxBufferedRecords,
       whenFull: spec.whenFull,
       nodeId: spec.node,
-      ...alertsField(spec.alerts?.silence ?? 0, spec.alerts?.lag ?? 0),
+      ...alertsField(alerts?.silence ?? 0, alerts?.lag ?? 0),
     };
     if (this.errors.length > 0 || this.#hasInvalidReference) return undefined;
     this.errors.push(...this.#locate(validatePipeline(pipeline)));

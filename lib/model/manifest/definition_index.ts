@@ -14,7 +14,7 @@ export class DefinitionIndex {
   /** `invalidKeys` are those of manifests with errors of their own. */
   constructor(manifests: readonly ParsedManifest[], readonly invalidKeys: ReadonlySet<string>) {
     for (const { manifest, document } of manifests) {
-      if (manifest.kind === "Pipeline") continue;
+      if (manifest.kind === "Pipeline" || manifest.kind === "Job") continue;
       const { name, namespace } = manifest.metadata;
       this.#byKey.set(manifestKey(manifest.kind, namespace, name), { manifest, document });
     }

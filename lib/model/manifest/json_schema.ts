@@ -35,7 +35,7 @@ export function toManifestSchema(
       ...properties,
       apiVersion: { ...properties.apiVersion, default: API_VERSIONS[0] },
       kind: { description: properties.kind?.description, enum: KINDS },
-      spec: { description: "What the pipeline or the step does", type: "object" },
+      spec: { description: "What the pipeline, the job or the step does", type: "object" },
     },
     allOf: KINDS.map((kind) => ({
       if: { properties: { kind: { const: kind } }, required: ["kind"] },
@@ -43,6 +43,7 @@ export function toManifestSchema(
     })),
     definitions: {
       Pipeline: pipelineSchema(properties.spec as ObjectSchema),
+      Job: pipelineSchema(convert(SCHEMAS.Job).properties.spec as ObjectSchema),
       Source: stepSchema(source, "source", steps, { canBeEmpty: true }),
       Transform: stepSchema(receiver, "transform", steps),
       Sink: stepSchema(receiver, "sink", steps),

@@ -1,6 +1,7 @@
 import { MANIFEST_LIMITS } from "../../base/mod.ts";
 import type { PipelineSpec } from "../pipeline/mod.ts";
-import { type CompiledPipeline, compilePipelines } from "./compile.ts";
+import { findCycle, sortByAfter, type Upstream } from "../job/mod.ts";
+import { type CompiledJob, type CompiledPipeline, compilePipelines } from "./compile.ts";
 import { blameInvisible, withoutInvisible } from "./invisible_characters.ts";
 import type { StepCatalog } from "./step_catalog.ts";
 import { formatLocation, formatManifestError, type ManifestError } from "./manifest_error.ts";
@@ -14,6 +15,8 @@ export type ManifestFile = { readonly name: string; readonly content: string };
 export type Manifests = {
   /** In the order of the files. Incomplete if there are errors. */
   readonly pipelines: readonly CompiledPipeline[];
+  /** Each job follows those that it waits for. Incomplete if there are errors. */
+  readonly jobs: readonly CompiledJob[];
   /** Number of manifests of each kind. */
   readonly counts: Readonly<Record<Kind, number>>;
   /** In the order of files and lines. */
@@ -66,18 +69,36 @@ function loadFiles(
   const byKey = new Map<string, ParsedManifest>();
   for (const one of parsed) {
     const { kind, metadata } = one.manifest;
-    const key = manifestKey(kind, metadata.namespace, metadata.name);
+    // Jobs and pipelines share their names.
+    const key = manifestKey(kind === "Job" ? "Pipeline" : kind, metadata.namespace, metadata.name);
     const first = byKey.get(key);
     if (first === undefined) byKey.set(key, one);
     else errors.push(duplicate(one, first));
   }
   const compiled = compilePipelines([...byKey.values()], invalidKeys, steps, served);
-  errors.push(...compiled.errors);
+  const ordered = orderJobs(compiled.jobs);
+  errors.push(...compiled.errors, ...ordered.errors);
   return {
     pipelines: compiled.pipelines,
+    jobs: ordered.jobs,
     counts: countKinds(byKey.values()),
     errors: sortErrors(files, errors),
   };
+}
+
+/** Leaves out the jobs of a cycle. */
+function orderJobs(all: readonly CompiledJob[]): Pick<Manifests, "jobs" | "errors"> {
+  const byId = new Map(all.map((job) => [job.spec.id, job]));
+  const upstreamsOf = (id: string): readonly Upstream[] => byId.get(id)?.settings.after ?? [];
+  const jobs: CompiledJob[] = [];
+  const errors: ManifestError[] = [];
+  for (const id of sortByAfter([...byId.keys()], upstreamsOf)) {
+    const job = byId.get(id) as CompiledJob;
+    const message = findCycle(id, upstreamsOf);
+    if (message === undefined) jobs.push(job);
+    else errors.push({ ...job.location, path: "spec.after", message });
+  }
+  return { jobs, errors };
 }
 
 function tooManyDocuments(file: string): ManifestError {
@@ -96,7 +117,7 @@ function duplicate({ manifest, document }: ParsedManifest, first: ParsedManifest
 }
 
 function countKinds(manifests: Iterable<ParsedManifest>): Record<Kind, number> {
-  const counts = { Source: 0, Transform: 0, Sink: 0, Pipeline: 0 };
+  const counts = { Source: 0, Transform: 0, Sink: 0, Pipeline: 0, Job: 0 };
   for (const { manifest: { kind } } of manifests) counts[kind] += 1;
   return counts;
 }

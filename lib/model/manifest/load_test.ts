@@ -51,7 +51,7 @@ Deno.test("apiVersion conveyor.router/v1 means the same as conveyor.etl/v1", () 
 Deno.test("a pipeline is a chain of its source, steps and sink", () => {
   const { pipelines, errors, counts } = load(SERVICES, pipeline(CHAIN));
   assert.deepEqual(errors, []);
-  assert.deepEqual(counts, { Source: 1, Transform: 2, Sink: 2, Pipeline: 1 });
+  assert.deepEqual(counts, { Source: 1, Transform: 2, Sink: 2, Pipeline: 1, Job: 0 });
   const [{ spec, location } = assert.fail()] = pipelines;
   assert.deepEqual(location, { file: "b.yaml", line: 1 });
   assert.deepEqual([spec.id, spec.name, spec.enabled, spec.deadLetter], [

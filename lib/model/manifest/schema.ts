@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { DELIVERY_LIMITS, PIPELINE_LIMITS } from "../../base/mod.ts";
 import { PIPELINE_DEFAULTS } from "../pipeline/mod.ts";
+import { JOB_KEYS, JOB_SHAPE } from "./job_schema.ts";
 import { DEFAULT_NAMESPACE } from "./pipeline_id.ts";
 import { DEFINITIONS, INLINE_STEPS, STEP_KEYS } from "./step_schema.ts";
 import { duration, integer, name, stringMap, withAliases } from "./values.ts";
@@ -68,7 +69,7 @@ export function retryOfDlq(
   return { maxRetries, backoff: retryBackoff, maxBackoff: maxRetryBackoff };
 }
 
-const pipeline = z.strictObject({
+const pipelineFields = z.strictObject({
   source: INLINE_STEPS.source.optional().describe("Where records come from"),
   sources: z.array(INLINE_STEPS.source).min(1, { error: "must not be empty" }).optional().describe(
     "Several sources, in place of `source`",
@@ -101,7 +102,12 @@ const pipeline = z.strictObject({
   dlq: withAliases("dlq", dlq).optional().describe(
     "Sends dead letters to a sink; without it, the node stores them",
   ),
-}).superRefine((it, context) => {
+});
+
+function checkFields(
+  it: Omit<z.output<typeof pipelineFields>, "alerts">,
+  context: z.RefinementCtx,
+): void {
   for (const [one, several] of [["source", "sources"], ["sink", "sinks"]] as const) {
     if (it[one] === undefined && it[several] === undefined) {
       context.addIssue({ code: "custom", path: [one], message: "is missing" });
@@ -116,12 +122,15 @@ const pipeline = z.strictObject({
     const message = "conflicts with spec.retry; set it only there";
     context.addIssue({ code: "custom", path: ["dlq", key], message });
   }
-});
+}
+
+const pipeline = pipelineFields.superRefine(checkFields);
+const job = pipelineFields.extend(JOB_SHAPE).superRefine(checkFields);
 
 const manifest = <K extends string, S extends z.ZodType>(kind: K, spec: S) =>
   z.strictObject({
     apiVersion: z.enum(API_VERSIONS).describe("Version of the manifest format"),
-    kind: z.literal(kind).describe("A pipeline, or a step that pipelines refer to by name"),
+    kind: z.literal(kind).describe("A pipeline, a job, or a step that they refer to by name"),
     metadata: metadata.describe("Name, namespace and labels"),
     spec,
   });
@@ -131,6 +140,7 @@ export const SCHEMAS = {
   Transform: manifest("Transform", DEFINITIONS.receiver),
   Sink: manifest("Sink", DEFINITIONS.receiver),
   Pipeline: manifest("Pipeline", pipeline),
+  Job: manifest("Job", job),
 } as const;
 
 export type Kind = keyof typeof SCHEMAS;
@@ -140,8 +150,9 @@ export const KINDS = Object.keys(SCHEMAS) as readonly Kind[];
 /** Defines a step that pipelines refer to by name. */
 export type StepManifest = z.output<typeof SCHEMAS["Source" | "Transform" | "Sink"]>;
 export type PipelineManifest = z.output<typeof SCHEMAS["Pipeline"]>;
+export type JobManifest = z.output<typeof SCHEMAS["Job"]>;
 
-export type Manifest = StepManifest | PipelineManifest;
+export type Manifest = StepManifest | PipelineManifest | JobManifest;
 
 /** All keys, for suggestions. */
 export const KNOWN_KEYS: readonly string[] = [
@@ -149,6 +160,7 @@ export const KNOWN_KEYS: readonly string[] = [
   ...Object.keys(metadata.shape),
   ...STEP_KEYS,
   ...Object.keys(pipeline.shape),
+  ...JOB_KEYS,
   ...Object.keys(retry.shape),
   ...Object.keys(dlq.shape),
 ];

@@ -23,13 +23,18 @@ export const MODEL: Layers = {
     folders: ["base", "model/expressions"],
     packages: ["node:crypto"],
   }),
+  "model/job": pure({
+    purpose: "Settings of jobs, their slots, periods and order",
+    folders: ["base", "model/pipeline"],
+    packages: ["croner"],
+  }),
   "model/aliases": pure({
     purpose: "Old spellings in stored pipelines, and shorthands of options",
     folders: ["base"],
   }),
   "model/manifest": pure({
     purpose: "Pipelines as YAML files",
-    folders: ["base", "base/config", "model/aliases", "model/pipeline"],
+    folders: ["base", "base/config", "model/aliases", "model/job", "model/pipeline"],
     packages: ["yaml", "zod"],
   }),
   "model/record": pure({
