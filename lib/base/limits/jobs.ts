@@ -22,7 +22,8 @@ export const JOB_LIMITS = {
   reportTables: 500,
   /** Ranges of periods without a successful run. Beyond it, the oldest two are joined. */
   missingRanges: 100,
-  /** Beyond it, a run fails. */
+  /** Dead letters of one job. Beyond either limit, a run fails. */
+  deadLetters: 50_000,
   deadLetterBytes: 32 * MIB,
   /** Compressed data directory of a job. A larger one stays on its node. */
   stateBytes: 64 * MIB,

@@ -2,12 +2,17 @@ import type { NodeId } from "../ids.ts";
 import type { Millis } from "../time.ts";
 import { CLUSTER_CODES } from "./cluster_codes.ts";
 import { type CodeDeclaration, compareEffects, type Effect } from "./effect.ts";
+import { JOB_CODES } from "./job_codes.ts";
 import { STEP_CODES } from "./step_codes.ts";
 
-export type ProblemCode = keyof typeof STEP_CODES | keyof typeof CLUSTER_CODES;
+export type ProblemCode =
+  | keyof typeof STEP_CODES
+  | keyof typeof CLUSTER_CODES
+  | keyof typeof JOB_CODES;
 
 export const PROBLEM_CODES: Readonly<Record<ProblemCode, CodeDeclaration>> = {
   ...CLUSTER_CODES,
+  ...JOB_CODES,
   ...STEP_CODES,
 };
 
@@ -17,6 +22,8 @@ export type Problem = {
   readonly code: string;
   readonly effect: Effect;
   readonly pipelineId?: string | undefined;
+  /** Set if `pipelineId` names a scheduled job. */
+  readonly isOfJob?: boolean | undefined;
   readonly stageId?: string | undefined;
   readonly nodeId?: NodeId | undefined;
   /** Distinguishes problems with the same code and stage. It stays the same when the text changes. */

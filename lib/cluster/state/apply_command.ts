@@ -5,11 +5,19 @@ import type { CommitGroupOffset } from "./checkpoints/commands.ts";
 import { isExactlyOnce } from "../../model/pipeline/mod.ts";
 import { witnessIdOf } from "./checkpoints/witness.ts";
 import * as checkpoints from "./checkpoints/rules.ts";
-import type { ApplyContext, Command, CommandRefusal, Outcome } from "./command.ts";
+import {
+  type ApplyContext,
+  type Command,
+  type CommandRefusal,
+  type Outcome,
+  quote,
+  refuse,
+} from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
 import { rulesOf } from "./version_rules.ts";
 import { checkGroupFence, checkPartitionOwner } from "./groups/fences.ts";
 import * as groups from "./groups/rules.ts";
+import { applyJobCommand } from "./jobs/rules.ts";
 import * as problems from "./problems/rules.ts";
 import * as notices from "./notices/rules.ts";
 import type { PipelineChange } from "./pipelines/pipeline.ts";
@@ -158,6 +166,12 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
     case "drop_upload":
       return { outcome: checkpoints.dropUpload(parts.checkpoints, command) };
     case "create_pipeline":
+      if (parts.jobs.get(command.spec.id) !== undefined) {
+        const message = `${
+          quote(command.spec.id)
+        } is a job; delete it, or give the pipeline another name`;
+        return { outcome: refuse("failed_precondition", message) };
+      }
       return pipelines.createPipeline(
         parts.pipelines,
         command,
@@ -275,6 +289,20 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return { outcome: createToken(parts, command, context) };
     case "revoke_token":
       return { outcome: tokens.revokeToken(parts.tokens, command) };
+    case "put_job":
+    case "delete_job":
+    case "pause_job":
+    case "dismiss_job_loss":
+    case "start_backfill":
+    case "cancel_run":
+    case "open_run":
+    case "start_attempt":
+    case "renew_attempt":
+    case "end_attempt":
+    case "expire_attempt":
+    case "add_job_letters":
+    case "change_job_letters":
+      return { outcome: applyJobCommand(parts, command, context) };
     case "raise_feature_version": {
       const changed = command.version > parts.featureVersion;
       const before = rulesOf(parts.featureVersion);

@@ -7,6 +7,7 @@ import type {
 } from "./checkpoints/commands.ts";
 import type { RaiseFeatureVersion } from "./features/commands.ts";
 import type { GroupCommand, GroupMembership } from "./groups/commands.ts";
+import type { JobCommand } from "./jobs/commands.ts";
 import type { ProblemCommand } from "./problems/commands.ts";
 import type { NoticeCommand } from "./notices/commands.ts";
 import type { PipelineCommand, PipelineVersion } from "./pipelines/commands.ts";
@@ -20,6 +21,7 @@ import type { TokenCommand } from "./tokens/commands.ts";
 export type Command =
   | CheckpointCommand
   | GroupCommand
+  | JobCommand
   | NoticeCommand
   | ProblemCommand
   | PipelineCommand
@@ -121,6 +123,19 @@ export const COMMAND_TYPES = {
   keep_losses: { number: 90, result: "changed" },
   dismiss_losses: { number: 91, result: "changed" },
   update_alerts: { number: 92, result: "changed" },
+  put_job: { number: 100, result: "changed" },
+  delete_job: { number: 101, result: "changed" },
+  pause_job: { number: 102, result: "changed" },
+  dismiss_job_loss: { number: 103, result: "changed" },
+  start_backfill: { number: 104, result: "changed" },
+  cancel_run: { number: 105, result: "changed" },
+  open_run: { number: 106, result: "changed" },
+  start_attempt: { number: 107, result: "changed" },
+  renew_attempt: { number: 108, result: "changed" },
+  end_attempt: { number: 109, result: "changed" },
+  expire_attempt: { number: 110, result: "changed" },
+  add_job_letters: { number: 111, result: "changed" },
+  change_job_letters: { number: 112, result: "changed" },
 } as const satisfies Record<CommandType, { number: number; result: keyof ResultsByField }>;
 
 export type ResultOf<C extends Command> =

@@ -14,6 +14,7 @@ import { CHECKPOINT_COMMANDS } from "./checkpoints/codec.ts";
 import { type Command, COMMAND_TYPES, type CommandType, type StampedCommand } from "./command.ts";
 import { FEATURE_COMMANDS } from "./features/codec.ts";
 import { GROUP_COMMANDS } from "./groups/codec.ts";
+import { JOB_COMMANDS } from "./jobs/codec.ts";
 import { PROBLEM_COMMANDS } from "./problems/codec.ts";
 import { NOTICE_COMMANDS } from "./notices/codec.ts";
 import { PIPELINE_COMMANDS } from "./pipelines/codec.ts";
@@ -45,6 +46,7 @@ const FIELDS: CommandCodecs<Command> = {
   ...CHECKPOINT_COMMANDS,
   ...FEATURE_COMMANDS,
   ...GROUP_COMMANDS,
+  ...JOB_COMMANDS,
   ...NOTICE_COMMANDS,
   ...PROBLEM_COMMANDS,
   ...PIPELINE_COMMANDS,

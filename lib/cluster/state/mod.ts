@@ -4,7 +4,7 @@
  * In:  committed commands with the leader's wall clock, in log order; snapshots.
  * Out: the outcome, event and assignment changes of each command; queries; snapshots; the encoded
  *      form of commands and outcomes.
- * Owns: services, consumer groups, pipelines, sidecars and their assignments, committed offsets and
+ * Owns: services, consumer groups, pipelines, jobs, sidecars and their assignments, committed offsets and
  *      owners of source partitions, watermarks, checkpoints and tokens, and the rules by which
  *      commands change them.
  * Never: reads a clock, uses randomness, waits, or throws on a command. Leases expire by commands of
@@ -36,6 +36,11 @@ export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";
 export * from "./groups/queries.ts";
 export type { TimedRevoke } from "./groups/timed_revokes.ts";
+export * from "./jobs/commands.ts";
+export * from "./jobs/job.ts";
+export { checkPutJob, isSameJobSpec } from "./jobs/job_rules.ts";
+export type { ReadonlyJobTable } from "./jobs/job_table.ts";
+export * from "./jobs/run.ts";
 export type * from "./pipelines/commands.ts";
 export type { PausePipeline } from "./pipelines/commands.ts";
 export {

@@ -11,6 +11,8 @@ import { rulesOf } from "./version_rules.ts";
 import type { ConsumerGroup } from "./groups/group.ts";
 import type { FrozenGroupOffsets, ReadonlyGroupOffsetTable } from "./groups/group_offset_table.ts";
 import type { ReadonlyGroupTable } from "./groups/group_table.ts";
+import type { Job } from "./jobs/job.ts";
+import type { ReadonlyJobTable } from "./jobs/job_table.ts";
 import type { Alert, PipelineLosses } from "./problems/stored_problems.ts";
 import type { PipelineNotices } from "./notices/notices.ts";
 import type { Pipeline } from "./pipelines/pipeline.ts";
@@ -32,6 +34,7 @@ export type FrozenState = {
   readonly time: Millis;
   readonly services: readonly Service[];
   readonly pipelines: readonly Pipeline[];
+  readonly jobs: readonly Job[];
   readonly notices: readonly PipelineNotices[];
   readonly losses: readonly PipelineLosses[];
   readonly alerts: readonly Alert[];
@@ -57,6 +60,7 @@ export type FrozenState = {
 type ReadonlyTables = {
   readonly services: ReadonlyServiceTable;
   readonly pipelines: ReadonlyPipelineTable;
+  readonly jobs: ReadonlyJobTable;
   readonly notices: ReadonlyMap<string, PipelineNotices>;
   readonly losses: ReadonlyMap<string, PipelineLosses>;
   readonly alerts: ReadonlyMap<string, Alert>;
@@ -108,6 +112,7 @@ class StateMachine extends StateParts {
       time: this.time,
       services: this.services.toArray(),
       pipelines: this.pipelines.toArray(),
+      jobs: this.jobs.toArray(),
       losses: [...this.losses.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
       alerts: [...this.alerts.values()].sort((a, b) => a.id < b.id ? -1 : 1),
       lastRecordTimes: [...this.lastRecordTimes].sort(([a], [b]) => a < b ? -1 : 1),

@@ -4,6 +4,7 @@ import { WatermarkTable } from "./checkpoints/watermark_table.ts";
 import { FIRST_FEATURE_VERSION } from "./features/feature_version.ts";
 import { GroupOffsetTable } from "./groups/group_offset_table.ts";
 import { GroupTable } from "./groups/group_table.ts";
+import { JobTable } from "./jobs/job_table.ts";
 import type { NoticeTable } from "./notices/notices.ts";
 import { PipelineTable } from "./pipelines/pipeline_table.ts";
 import type { Alert, PipelineLosses } from "./problems/stored_problems.ts";
@@ -25,6 +26,7 @@ export class StateParts {
   time: Millis = 0;
   readonly services = new ServiceTable();
   readonly pipelines = new PipelineTable();
+  readonly jobs = new JobTable();
   /** By pipeline. */
   readonly notices: NoticeTable = new Map();
   /** By pipeline. */

@@ -13,6 +13,7 @@ export type StateSizes = {
   readonly watermarks: number;
   readonly groups: number;
   readonly pipelines: number;
+  readonly jobs: number;
   readonly sidecars: number;
   readonly tokens: number;
 };
@@ -28,6 +29,7 @@ export function getStateSizes(state: ReplicatedState): StateSizes {
     groups: state.groups.size * STATE_SIZES.group +
       state.groups.entryCount * STATE_SIZES.groupEntry,
     pipelines: state.pipelines.memoryBytes,
+    jobs: state.jobs.memoryBytes,
     sidecars: state.sidecars.size * STATE_SIZES.sidecar,
     tokens: state.tokens.size * STATE_SIZES.token,
   };
@@ -51,6 +53,8 @@ export function addsName(state: ReplicatedState, command: Command): boolean {
       return state.tokens.get(command.name) === undefined;
     case "create_pipeline":
       return state.pipelines.get(command.spec.id) === undefined;
+    case "put_job":
+      return state.jobs.get(command.spec.pipeline.id) === undefined;
     case "join_group":
       return (state.groups.get(command.groupId) ?? state.groupOffsets.get(command.groupId)) ===
         undefined;

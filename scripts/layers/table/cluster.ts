@@ -7,7 +7,7 @@ export const CLUSTER: Layers = {
   }),
   "cluster/state": pure({
     purpose: "Replicated state machine: commands, queries, snapshots",
-    folders: ["base", "base/auth", "model/pipeline"],
+    folders: ["base", "base/auth", "model/job", "model/pipeline"],
     packages: ["@msgpack/msgpack", "node:util"],
     subfolders: {
       collections: { purpose: "Sorted records and compact strings", folders: [] },
@@ -29,6 +29,10 @@ export const CLUSTER: Layers = {
       sidecars: {
         purpose: "Sidecars and the assignment of stages",
         folders: ["collections", "encoding"],
+      },
+      jobs: {
+        purpose: "Jobs, their runs, dead letters and data directories",
+        folders: ["encoding", "checkpoints", "pipelines", "sources"],
       },
       notices: {
         purpose: "Notices of input that has vanished",
@@ -57,6 +61,7 @@ export const CLUSTER: Layers = {
           "groups",
           "pipelines",
           "sidecars",
+          "jobs",
           "notices",
           "problems",
           "tokens",

@@ -13,6 +13,7 @@ import { ENGINE } from "./engine.ts";
 import { FORMATS } from "./formats.ts";
 import { LOADS } from "./loads.ts";
 import { MODEL } from "./model.ts";
+import { SCHEDULER } from "./scheduler.ts";
 import { STEPS } from "./steps.ts";
 import { TRANSFORMS } from "./transforms.ts";
 
@@ -21,6 +22,7 @@ export const TOP_FOLDERS: readonly string[] = [
   "base",
   "model",
   "cluster",
+  "scheduler",
   "steps",
   "formats",
   "databases",
@@ -36,6 +38,7 @@ export const LAYERS: Layers = {
   ...BASE,
   ...MODEL,
   ...CLUSTER,
+  ...SCHEDULER,
   ...STEPS,
   ...FORMATS,
   ...DATABASES,

@@ -11,7 +11,7 @@ import { ConveyorError } from "../../../base/mod.ts";
 /**
  * The feature version that this program supports.
  *
- * 9: options with `since: 9`; the position of a source notes which tables have a masked field.
+ * 9: jobs; options with `since: 9`; the position of a source notes which tables have a masked field.
  */
 export const FEATURE_VERSION = 9;
 

@@ -5,6 +5,7 @@ import { CheckpointReader, STORED_OFFSET, STORED_WATERMARK } from "../checkpoint
 import { DecodeError, FieldReader } from "../encoding/record_codec.ts";
 import { describeNewerFeatures, FEATURE_VERSION } from "../features/feature_version.ts";
 import { GroupReader } from "../groups/codec.ts";
+import { JobReader } from "../jobs/job_reader.ts";
 import { LAST_RECORD, STORED_ALERT, STORED_LOSSES } from "../problems/codec.ts";
 import { STORED_NOTICES } from "../notices/codec.ts";
 import { STORED_PIPELINE } from "../pipelines/codec.ts";
@@ -53,6 +54,7 @@ export class SnapshotDecoder {
   /** By service, in code-unit order of the group ids. */
   readonly #ownedPartitions = new Map<string, GroupPartitions[]>();
   readonly #checkpoints = new CheckpointReader(this.#parts.checkpoints);
+  readonly #jobs = new JobReader(this.#parts.jobs);
   /** Added to their table at the end, because assignments refer to other sidecars. */
   readonly #sidecars: Sidecar[] = [];
   readonly #assignments: StoredAssignment[] = [];
@@ -168,6 +170,12 @@ export class SnapshotDecoder {
         return services.put(STORED_SERVICE.read(fields));
       case KIND.PIPELINE:
         return pipelines.put(STORED_PIPELINE.read(fields));
+      case KIND.JOB:
+        return this.#jobs.readHead(fields);
+      case KIND.JOB_LETTER:
+        return this.#jobs.readLetter(fields);
+      case KIND.JOB_CHUNK:
+        return this.#jobs.readChunk(fields);
       case KIND.LOSSES: {
         const losses = STORED_LOSSES.read(fields);
         return void this.#parts.losses.set(losses.pipelineId, losses);
@@ -351,6 +359,7 @@ export class SnapshotDecoder {
 
   #checkCount(count: number): void {
     this.#checkGroupComplete();
+    this.#jobs.checkComplete();
     if (count === this.#recordCount) return;
     throw new DecodeError(`it has ${this.#recordCount} records instead of ${count}`);
   }

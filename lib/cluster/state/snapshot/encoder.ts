@@ -17,6 +17,7 @@ import {
 } from "../encoding/record_codec.ts";
 import { FIRST_FEATURE_VERSION } from "../features/feature_version.ts";
 import { GROUP_HEAD, STORED_MEMBER } from "../groups/codec.ts";
+import { JOB_HEAD, STORED_JOB_LETTER } from "../jobs/codec.ts";
 import { LAST_RECORD, STORED_ALERT, STORED_LOSSES } from "../problems/codec.ts";
 import { STORED_NOTICES } from "../notices/codec.ts";
 import { STORED_PIPELINE } from "../pipelines/codec.ts";
@@ -88,6 +89,11 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
   }
   for (const service of frozen.services) yield packed(STORED_SERVICE, service, KIND.SERVICE);
   for (const pipeline of frozen.pipelines) yield packed(STORED_PIPELINE, pipeline, KIND.PIPELINE);
+  for (const job of frozen.jobs) {
+    for (const letter of job.letters) yield packed(STORED_JOB_LETTER, letter, KIND.JOB_LETTER);
+    for (const chunk of job.memory.chunks) yield [KIND.JOB_CHUNK, chunk];
+    yield packed(JOB_HEAD, job, KIND.JOB);
+  }
   for (const notices of frozen.notices) yield packed(STORED_NOTICES, notices, KIND.NOTICES);
   for (const losses of frozen.losses) yield packed(STORED_LOSSES, losses, KIND.LOSSES);
   for (const alert of frozen.alerts) yield packed(STORED_ALERT, alert, KIND.ALERT);

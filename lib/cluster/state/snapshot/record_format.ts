@@ -60,6 +60,10 @@ export const KIND = {
   LOSSES: 60,
   ALERT: 61,
   LAST_RECORD: 62,
+  /** Follows its dead letters and the chunks of its data directory. */
+  JOB: 70,
+  JOB_LETTER: 71,
+  JOB_CHUNK: 72,
 } as const;
 
 /** The length of the first record with its prefix; Infinity if the prefix is incomplete. */

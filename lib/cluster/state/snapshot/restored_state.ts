@@ -1,6 +1,7 @@
 import { type NodeId, nodeId, type Revision } from "../../../base/mod.ts";
 import { isInternalSource } from "../checkpoints/unnumbered.ts";
 import type { FrozenSource } from "../checkpoints/partition_table.ts";
+import { limitJobRevisions } from "../jobs/restored_job.ts";
 import type { Pipeline } from "../pipelines/pipeline.ts";
 import type { Service } from "../services/service.ts";
 import { createServiceRecord, NO_OWNED_PARTITIONS } from "../services/service_record.ts";
@@ -44,6 +45,7 @@ export function restoredState(
     revision,
     services: state.services.map((service) => fenceService(service, registrationId, revision)),
     pipelines: state.pipelines.map((pipeline) => limitCreation(pipeline, revision)),
+    jobs: state.jobs.map((job) => limitJobRevisions(job, revision)),
     groups: [],
     checkpoints: { ...state.checkpoints, uploads: [] },
     sidecars: state.sidecars.map((sidecar) => fenceSidecar(sidecar, registrationId, revision)),

@@ -1,0 +1,83 @@
+/** The problems of a job. They follow from the replicated state and the time, so every node finds the same. */
+import {
+  createProblem,
+  formatDuration,
+  JOB_LIMITS,
+  type Millis,
+  type Problem,
+  type ProblemCode,
+} from "../../base/mod.ts";
+import { isJobActive, type Job, jobIdOf, type RunResult } from "../../cluster/state/mod.ts";
+import { formatLocalTime, formatPeriod, timeZoneOf } from "../../model/job/mod.ts";
+import type { Jobs } from "./holds.ts";
+import { describeAwaitedNode, describeHold, findCurrentHold, findOutlook } from "./outlook.ts";
+import { pendingSlotOf, unfinishedSlotOf } from "./slots.ts";
+
+type Finding = Pick<Problem, "text" | "since" | "key"> & { readonly remedy?: string };
+
+export function findJobProblems(job: Job, jobs: Jobs, now: Millis): Problem[] {
+  const { loss, failure, letters } = job;
+  const missing = findMissing(job);
+  const findings: readonly (readonly [ProblemCode, Finding | undefined])[] = [
+    ["job_incorrect", loss && describeResult(loss, "has lost or changed records")],
+    ["job_run_failed", failure && describeResult(failure, "has failed")],
+    // While runs fail, more periods follow.
+    ["job_periods_missing", failure === undefined ? missing : undefined],
+    ["job_late", findLateness(job, jobs, now)],
+    [
+      "dead_letters",
+      letters.length > 0
+        ? { text: `${letters.length} dead letter${letters.length > 1 ? "s" : ""}` }
+        : findUnreplaced(job),
+    ],
+  ];
+  return findings.flatMap(([code, finding]) =>
+    finding === undefined
+      ? []
+      : createProblem(code, { ...finding, pipelineId: jobIdOf(job), isOfJob: true })
+  );
+}
+
+function describeResult({ number, at, cause }: RunResult, verdict: string): Finding {
+  return { text: `run ${number} ${verdict}: ${cause}`, since: at };
+}
+
+/** A job that replaces has written nothing, also if its dead letters were discarded since. */
+function findUnreplaced({ result, spec: { traits } }: Job): Finding | undefined {
+  if (result?.status !== "dead_letters" || !traits.replaces || traits.usesPeriod) return undefined;
+  const text = `run ${result.number} has not replaced its target, since it had dead letters`;
+  return { text, remedy: "correct their cause, then run the job again" };
+}
+
+function findMissing(job: Job): Finding | undefined {
+  const [first, ...others] = job.missing;
+  if (first === undefined) return undefined;
+  const timeZone = timeZoneOf(job.spec.settings);
+  const [from, to] = [first.start, first.end].map((it) => formatLocalTime(it, timeZone));
+  const more = others.length === 0 ? "" : `, and ${others.length} more`;
+  return {
+    text: `no run has succeeded for the range ${formatPeriod(first, timeZone)}${more}`,
+    remedy: `run job ${jobIdOf(job)} --from ${from} --to ${to}`,
+  };
+}
+
+function findLateness(job: Job, jobs: Jobs, now: Millis): Finding | undefined {
+  const { current, spec: { settings } } = job;
+  const stuckSince = (dueAt: Millis, awaited: string): Finding | undefined => {
+    const since = dueAt + JOB_LIMITS.startDelayMs;
+    return since <= now ? { text: `it waits for ${awaited}`, since } : undefined;
+  };
+  const slot = isJobActive(job) && settings.lateMs > 0 ? unfinishedSlotOf(job) : Infinity;
+  if (slot + settings.lateMs <= now) {
+    const { waitsFor } = findOutlook(job, jobs, now);
+    const text = `the slot ${formatLocalTime(slot, timeZoneOf(settings))} is not finished after ` +
+      `${formatDuration(settings.lateMs)}${waitsFor ? `; it waits for ${waitsFor}` : ""}`;
+    return { text, since: slot + settings.lateMs };
+  }
+  if (current?.status === "waiting") return stuckSince(current.dueAt, describeAwaitedNode(job));
+  const hold = findCurrentHold(job, jobs, now);
+  // For the other reasons, that job is at work, or has a problem of its own.
+  const isUnnoticed = hold?.reason === "paused" || hold?.reason === "cancelled" ||
+    hold?.reason === "never_run";
+  return isUnnoticed ? stuckSince(pendingSlotOf(job), describeHold(hold)) : undefined;
+}
