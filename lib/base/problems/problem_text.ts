@@ -2,8 +2,9 @@ import { describeFailureKind } from "./failure_kind.ts";
 import { findCode, type Problem, textWithDetail } from "./problem.ts";
 
 /** For example `pipeline orders, stage sink, node 2`. */
-export function formatPlace({ pipelineId, stageId, nodeId }: Problem): string {
-  const parts = [["pipeline", pipelineId], ["stage", stageId], ["node", nodeId]] as const;
+export function formatPlace({ pipelineId, isOfJob, stageId, nodeId }: Problem): string {
+  const owner = isOfJob ? "job" : "pipeline";
+  const parts = [[owner, pipelineId], ["stage", stageId], ["node", nodeId]] as const;
   return parts.flatMap(([noun, id]) => id === undefined ? [] : `${noun} ${id}`).join(", ");
 }
 

@@ -19,6 +19,7 @@ const PROBLEM = c.record<Omit<Problem, "subject">>({
   detail: c.nullable(c.string),
   failureKind: c.nullable(c.string),
   remedy: c.string,
+  isOfJob: c.tail(c.boolean),
 });
 
 export const STORED_ALERT: c.Codec<Alert> = c.record({
