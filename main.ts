@@ -15,6 +15,7 @@ import {
   type VersionInfo,
   versionText,
 } from "./lib/app/cli/mod.ts";
+import { type Launcher, openLauncher, RUN_ARGUMENT } from "./lib/app/runs/launcher.ts";
 import type { Host } from "./lib/app/serve.ts";
 import { formatConfigErrors, resolveConfig } from "./lib/base/config/mod.ts";
 import { openDescriptorList, raiseDescriptorLimit } from "./lib/base/descriptors/mod.ts";
@@ -39,6 +40,28 @@ function versionInfo(): VersionInfo {
   const buildInfo = readFile(`${import.meta.dirname}/build.json`);
   if (!buildInfo) return { version: manifest.version };
   return JSON.parse(buildInfo) as VersionInfo;
+}
+
+/** Needs the permission to run programs. */
+function openRunLauncher(): Launcher {
+  if (Deno.build.standalone) return openLauncher([]);
+  const bundleFlags = readFile(`${import.meta.dirname}/deno_flags.json`);
+  const v8Flags = () => readFile(`${import.meta.dirname}/config/v8_flags.txt`)?.trim();
+  const flags: string[] = bundleFlags === undefined
+    ? ["--quiet", "--allow-all", `--v8-flags=${v8Flags()}`]
+    : JSON.parse(bundleFlags);
+  return openLauncher(["run", ...flags, import.meta.filename as string]);
+}
+
+/** Runs an attempt of a scheduled job for the node that has started this process. */
+async function runScheduled(): Promise<number> {
+  raiseDescriptorLimit();
+  const memory = await import("./lib/base/memory/mod.ts");
+  memory.openProcessMemory();
+  memory.volunteerForKill();
+  if (!HAS_SHARES) revokePermissions(false);
+  const { runAttempt } = await import("./lib/app/runs/run_process.ts");
+  return await runAttempt(createIo({ name: "once" }));
 }
 
 /** Runs a node, unless the arguments are invalid or ask for help or the version. */
@@ -103,6 +126,7 @@ function revokePermissions(startsProgram: boolean): void {
 export async function main(
   openOwners: () => Host["socketOwners"] = openSocketOwners,
 ): Promise<number> {
+  if (Deno.args[0] === RUN_ARGUMENT) return await runScheduled();
   const program = selectProgram(Deno.args);
   const startsProgram = program.kind === "command" && !!program.command.arguments[0]?.isProgram;
   // The user's program would inherit the limit, and one that calls `select` fails above 1,024.
@@ -118,14 +142,16 @@ export async function main(
     (await import("./lib/base/thread/mod.ts")).openThreadTimes();
   }
   const socketOwners = program.kind === "command" ? undefined : openOwners();
+  const isNode = program.kind === "node" || program.kind === "quickstart";
+  const host = { socketOwners, launcher: isNode ? openRunLauncher() : undefined };
   if (!HAS_SHARES) revokePermissions(startsProgram);
   switch (program.kind) {
     case "node":
-      return await runNode(program.args, { socketOwners, isInteractive: Deno.stdout.isTerminal() });
+      return await runNode(program.args, { ...host, isInteractive: Deno.stdout.isTerminal() });
     case "quickstart": {
       const flags = await prepareQuickstart(program.args, console, socketOwners === undefined);
       if (flags === undefined) return EXIT.failure;
-      return await runNode(flags, { socketOwners, isInteractive: true });
+      return await runNode(flags, { ...host, isInteractive: true });
     }
     case "help":
       console.log(programHelp().trimEnd());

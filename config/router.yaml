@@ -122,6 +122,18 @@ records:
   # Allowed: an integer from 1 to 1000000000
   max_dead_letters_in_a_row: 1000
 
+# Scheduled jobs.
+jobs:
+  # Maximum number of runs on this node at the same time. Each is a process that takes up to the
+  # `memory` of its job. Further runs wait.
+  # Allowed: an integer from 1 to 1000
+  max_runs: 4
+
+  # Time without contact to the leader after which a run on this node ends. Another node takes it
+  # over after one and a half times as long.
+  # Allowed: an integer from 2 to 600
+  lease_secs: 15
+
 # Public gRPC API.
 grpc:
   # Maximum size of a request in bytes.

@@ -19,15 +19,19 @@ import type {
   SourceManager,
 } from "../engine/mod.ts";
 import type { NodeTrials } from "../engine/trial/mod.ts";
+import type { Scheduler } from "../scheduler/mod.ts";
 import type { NodeAccess } from "./node_access.ts";
 import type { OwnerCheck } from "./owner_check.ts";
 import type { PipelineFiles } from "./pipeline_files/mod.ts";
+import type { Launcher } from "./runs/mod.ts";
 
 /** Running components, in the order in which they start. */
 export type Components = {
   readonly log: LineBuffer;
   /** Undefined on a system that does not tell the user of a socket. */
   readonly socketOwners: SocketOwners | undefined;
+  /** Without it, the node runs no job. */
+  readonly launcher: Launcher | undefined;
   owner?: OwnerCheck;
   ports?: Ports;
   stopWatchingMemory?: () => void;
@@ -47,6 +51,7 @@ export type Components = {
   notifier?: Notifier;
   clusterRecords?: ClusterRecords;
   pipelineFiles?: PipelineFiles;
+  scheduler?: Scheduler;
   trials?: NodeTrials;
   grpc?: GrpcServer;
   dns?: DnsServer;

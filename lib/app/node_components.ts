@@ -46,10 +46,11 @@ import {
 import type { Components } from "./components.ts";
 import { openNodeAccess } from "./node_access.ts";
 import { createPostRoutes, startHttp } from "./node_http.ts";
+import { startScheduler } from "./node_jobs.ts";
 import { startMember } from "./node_member.ts";
 import { findOversized, startCarefully } from "./node_memory.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
-import { AllowedFiles } from "../formats/mod.ts";
+import { AllowedFiles, type AllowedFolders } from "../formats/mod.ts";
 import { ON_NODE } from "../steps/mod.ts";
 import { Mirrors } from "../engine/catalog/mod.ts";
 import { FILE_NAMES, openCrashCounter } from "../cluster/storage/mod.ts";
@@ -58,11 +59,11 @@ import { openOwnerCheck, type OwnerCheck } from "./owner_check.ts";
 
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
 
-function allowedFiles(
+function allowedFolders(
   { node, steps, tls, security }: Config,
   owner: OwnerCheck,
   logger: Logger,
-): AllowedFiles {
+): AllowedFolders {
   // The default of a systemd unit.
   const here = resolve(".");
   const isInRoot = dirname(here) === here;
@@ -82,13 +83,13 @@ function allowedFiles(
     security.settingsFile,
     owner.files?.secretPath,
   ];
-  return new AllowedFiles({
+  return {
     folders: isInRoot ? steps.paths : [".", ...steps.paths],
     dataDir: node.dataDir,
     pipelinesDir: node.pipelinesDir,
     credentials: [...trustFiles, ...others].filter((file) => file !== undefined),
     trustFiles: trustFiles.filter((file) => file !== undefined),
-  });
+  };
 }
 
 async function createTracing(
@@ -191,8 +192,9 @@ export async function start(
     store: dir.records,
     onFatal,
   });
+  const files = allowedFolders(config, owner, logger);
   const lent = {
-    files: allowedFiles(config, owner, logger),
+    files: new AllowedFiles(files),
     http: posts,
     listenAddresses: config.steps.listen,
     mode: ON_NODE,
@@ -330,6 +332,11 @@ export async function start(
     });
     metrics.attach({ dns: components.dns });
   }
+  const { launcher } = components;
+  if (launcher) {
+    components.scheduler = startScheduler(config, { ...parts, launcher, files, version });
+  }
+  metrics.attach({ jobs: () => plane.localState.jobs });
   const { pipelinesDir } = node;
   if (pipelinesDir !== "") {
     components.pipelineFiles = PipelineFiles.start({ ...parts, dir: pipelinesDir });
@@ -406,6 +413,7 @@ export async function stop(components: Components, logger: Logger): Promise<void
   const { dir, node, records } = components;
   components.notifier?.stop();
   components.owner?.files?.withdrawToken();
+  await components.scheduler?.stop();
   if (dir?.identity.get().isWorker && node && records) {
     const options = {
       ...system,

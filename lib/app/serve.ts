@@ -16,7 +16,7 @@ import {
 /** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
 const DUPLICATE_SIGNAL_MS = 150;
 
-export type Host = Pick<Components, "socketOwners"> & {
+export type Host = Pick<Components, "socketOwners" | "launcher"> & {
   /** Whether the user reads the output, so that it can have a token. */
   readonly isInteractive: boolean;
 };
@@ -71,7 +71,7 @@ export async function serve(settings: Config, build: VersionInfo, host: Host): P
     logger.error(message);
     ended.resolve(EXIT.ok);
   };
-  const components: Components = { log, socketOwners: host.socketOwners };
+  const components: Components = { log, socketOwners: host.socketOwners, launcher: host.launcher };
   let code: number = EXIT.ok;
   try {
     await start(config, build, logger, components, stopping.signal, onFatal, onRemoved);

@@ -76,6 +76,6 @@ export { findDiskProblems } from "./problems/disk_problems.ts";
 export { callReceiver } from "./alerts/call_receiver.ts";
 export { JobKeys } from "./keys/job_keys.ts";
 export type { Origin } from "./keys/origin.ts";
-export type { Isolation, JobSink } from "./services/job_sink.ts";
+export type { Isolation, JobSink, WriteGate } from "./services/job_sink.ts";
 export type { StepAccess, StepService } from "./services/step_service.ts";
 export { type Delivered, Feed } from "./sources/feed.ts";

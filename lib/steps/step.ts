@@ -6,7 +6,7 @@ import type { z } from "zod";
 import type { RecordList, StepRecord, StepResult } from "../model/record/mod.ts";
 import type * as capabilities from "./capabilities/capabilities.ts";
 import type { FullContext } from "./context.ts";
-import type { ConfiguredStep, Feature, Finding, Written } from "./options/written.ts";
+import type { Config, ConfiguredStep, Feature, Finding, Written } from "./options/written.ts";
 import type { InputKind, PartitionRead } from "./source_run.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
@@ -63,6 +63,8 @@ type Declaration<Role, Created, Options> = {
   readonly newerValues?: (written: Written) => readonly Feature[];
   /** Returns why these options work only in a job, with the remedy. A node then refuses the pipeline. */
   readonly whyJobOnly?: (written: Written) => string | undefined;
+  /** Returns the option whose SQL has `:start` or `:end`. A job then sets the option `period`. */
+  readonly findPeriodSql?: (config: Config) => string | undefined;
   /** The option that a bare value sets: `filter: EXPRESSION` is `filter: { where: EXPRESSION }`. */
   readonly shorthand?: string;
   /** Matches the paths of options that must be references, not literal values. */
@@ -77,10 +79,14 @@ export type SourceKind<Options = unknown> =
   & {
     /** Says what the source gets when it reads its input a second time. */
     readonly input: (written: Written) => InputKind;
+    /** Whether each run of a scheduled job reads the whole input by default, instead of continuing. */
+    readonly isReadWhole?: (written: Written, sinksHaveKeys: boolean) => boolean;
     /** Says what is lost while the pipeline is blocked, if the input cannot wait. */
     readonly whyCannotWait?: (written: Written) => string;
     /** Whether a job that continues at the position of the source refuses a target that has lost all its rows. */
     readonly needsFilledTargets?: (written: Written) => boolean;
+    /** Returns where the next run of a job continues, for people. */
+    readonly describePosition?: (position: Uint8Array, written: Written) => string | undefined;
     /** Finds the sinks of the same pipeline whose output the source would read. */
     readonly checkLoop?: (
       source: ConfiguredStep,

@@ -88,7 +88,9 @@ function realTimeOrRandomness(node: ts.Node): string | undefined {
 /** `new Date(time)`, `Date` as a type, or a class of `Temporal`, whose only clock is `Temporal.Now`. */
 function isDateOfGivenTime(name: ts.Identifier): boolean {
   const { parent } = name;
-  if (name.text === "Temporal") return ts.isPropertyAccessExpression(parent);
+  if (name.text === "Temporal") {
+    return ts.isPropertyAccessExpression(parent) || ts.isQualifiedName(parent);
+  }
   if (name.text !== "Date") return false;
   if (ts.isTypeReferenceNode(parent)) return true;
   return ts.isNewExpression(parent) && parent.expression === name && !!parent.arguments?.length;

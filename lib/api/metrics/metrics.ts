@@ -7,6 +7,8 @@ import { addDnsMetrics, type DnsSource } from "./dns_metrics.ts";
 import { GrpcMetrics, type GrpcServerCounts } from "./grpc_metrics.ts";
 import { MetricFamilies } from "./metric_families.ts";
 import { PeerMetrics } from "./peer_metrics.ts";
+import type { ReadonlyJobTable } from "../../cluster/state/mod.ts";
+import { addJobMetrics } from "./job_metrics.ts";
 import { addProblemMetrics, type ProblemSource } from "./problem_metrics.ts";
 import { addProcessMetrics, type BuildInfo, EventLoopLag } from "./process_metrics.ts";
 import { addRaftMetrics } from "./raft_metrics.ts";
@@ -25,6 +27,7 @@ type Sources = {
   certificates?: CertificateExpiries;
   records?: RecordSource;
   problems?: ProblemSource;
+  jobs?: () => ReadonlyJobTable;
   balancer?: BalanceSource;
   resources?: Resources;
   logs?: Readonly<Record<"node" | "audit", { readonly droppedCount: number }>>;
@@ -59,6 +62,7 @@ export class Metrics {
     });
     addStateMetrics(families, () => this.#nodeStats);
     addRecordMetrics(families, () => this.#sources.records, clock);
+    addJobMetrics(families, () => this.#sources.jobs?.().toArray() ?? []);
     addProblemMetrics(families, () => this.#sources.problems);
     addBalanceMetrics(families, () => this.#sources.balancer);
     this.grpc = new GrpcMetrics(families, () => this.#sources.grpc?.counts);

@@ -23,6 +23,7 @@ import { countPipelines, describeLoads, findEmptyInputs, judgeLoads } from "./jo
 import { findBlockages, type Ledger, ledgerSince, progressOf } from "./job_state.ts";
 import type { Replay } from "./replay.ts";
 import { Streams } from "./streams.ts";
+import { listTableRows } from "./table_rows.ts";
 import { describeVanished, findVanished } from "./vanished_input.ts";
 
 type Outcome = Pick<JobResult, "kind" | "errors">;
@@ -68,7 +69,7 @@ export class JobRun {
     job: Job,
     found: readonly FoundLoad[],
   ) {
-    const { dataDir, input, advice, listener, faults, keys } = parts;
+    const { dataDir, input, advice, beforeWrite, listener, faults, keys } = parts;
     const { specs, standardInput, records: { buffer } } = node;
     const mode: Mode = {
       kind: dataDir === undefined ? "whole_job" : "continuing_job",
@@ -85,6 +86,7 @@ export class JobRun {
       mode,
       journals: listJournals(found, job),
       jobKeys: keys,
+      beforeWrite,
       onNotice: (pipelineId, stageId, notice) => errors.onNotice(pipelineId, stageId, notice),
     });
     faults.stats = delivery.stats;
@@ -103,7 +105,7 @@ export class JobRun {
   async #run(): Promise<JobResult> {
     const { node, parts: { listener, faults } } = this;
     const loads = this.#loads;
-    const outputs = new JobOutputs([...this.#sinks.values()], listener);
+    const outputs = new JobOutputs([...this.#sinks.values()], this.parts);
     const outcome = await this.#deliver().catch(async (error: unknown) => {
       for (const problem of await this.#commit(outputs, "failed")) listener.onWarning(problem);
       throw error;
@@ -124,10 +126,12 @@ export class JobRun {
     const isFinished = outcome.kind === "finished" && own.length === 0;
     for (const load of loads) await load.end(isFinished, atEnd.length > 0);
     const errors = [...loads.flatMap(({ report }) => [...report.errors.values()]), ...own];
+    const pipelines = countPipelines(ledgers, outputs, loads);
     return {
       kind: outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind,
       errors: errors.map((it) => this.#errors.withFailureKind(it)),
-      pipelines: countPipelines(ledgers, outputs, loads),
+      pipelines,
+      tables: listTableRows(node, pipelines, loads, isFinished),
       ...describeLoads(loads, isFinished),
       vanished,
     };

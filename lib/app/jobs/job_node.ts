@@ -30,7 +30,7 @@ import {
   type StoreCommand,
   WHOLE_PIPELINE,
 } from "../../cluster/state/mod.ts";
-import { AllowedFiles, StandardInput } from "../../formats/mod.ts";
+import { AllowedFiles, type AllowedFolders, StandardInput } from "../../formats/mod.ts";
 import { Mirrors, toReplacement } from "../../engine/catalog/mod.ts";
 import {
   createMemoryDir,
@@ -61,6 +61,8 @@ export type JobNodeOptions = {
   readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "retention" | "records">;
   /** For calls to services over TLS. */
   readonly certificates: Reloaded<Certificates> | undefined;
+  /** The limits of a node. Without them, steps may use all files. */
+  readonly files?: AllowedFolders | undefined;
   /** Larger batches than those of a node. */
   readonly batchLimits?: BatchLimits | undefined;
   readonly onFatal: (error: FatalError) => void;
@@ -69,7 +71,9 @@ export type JobNodeOptions = {
 export type JobNode = JobStores & {
   readonly dataDir: string | undefined;
   readonly standardInput: StandardInput;
-  start(access: Pick<StepAccess, "mode" | "journals" | "jobKeys" | "onNotice">): Delivery;
+  start(
+    access: Pick<StepAccess, "mode" | "journals" | "jobKeys" | "onNotice" | "beforeWrite">,
+  ): Delivery;
   /** Stops sources and delivery, and commits the offsets. The records stay readable. */
   finish(): Promise<void>;
   close(): Promise<void>;
@@ -136,12 +140,12 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
     specs: pipelines.map(({ spec }) => plane.localState.pipelines.get(spec.id)?.spec ?? spec),
     start(access) {
       const lent = {
-        files: new AllowedFiles({ folders: "all", dataDir }),
+        files: new AllowedFiles(options.files ?? { folders: "all", dataDir }),
         http: { add: () => () => {} },
         env: (name: string) => Deno.env.get(name),
         freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
         mode: access.mode,
-        spoolDir: dataDir,
+        spoolDir: dataDir ?? options.files?.dataDir,
       };
       const mirrors = new Mirrors({
         state: () => plane.localState,

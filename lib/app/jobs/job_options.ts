@@ -27,10 +27,18 @@ export type PipelineResult = Ledger & {
   readonly repeatedKeys?: number;
 };
 
+/** What a run has done to a table, or with a file. */
+export type TableRows = Pick<LoadResult, "name" | "rows" | "dead"> & {
+  readonly action: LoadResult["action"] | "written";
+  /** Where the next run continues. */
+  readonly cursor?: string | undefined;
+};
+
 export type JobResult = {
   readonly kind: "finished" | "interrupted" | "failed";
   readonly errors: readonly Problem[];
   readonly pipelines: readonly PipelineResult[];
+  readonly tables: readonly TableRows[];
   readonly plans: readonly SinkPlan[];
   /** The files or tables of the sources with a list of loads, and the files that have failed. */
   readonly loads: readonly LoadResult[] | undefined;

@@ -1,10 +1,10 @@
 /** What the sinks of a job write at its end. Targets are replaced only after a success. */
 import { createProblem, messageOf, type Problem } from "../../base/mod.ts";
 import type { JobSink } from "../../engine/mod.ts";
-import { commitOutputs, type CommitState, type LoadListener, type Sinks } from "../../loads/mod.ts";
+import { commitOutputs, type CommitState, type JobSettings, type Sinks } from "../../loads/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
-import { replacedBy } from "./replace_conflicts.ts";
+import { replacedBy } from "../../engine/catalog/mod.ts";
 
 /** Why a job replaces nothing. */
 const CAUSES = {
@@ -34,7 +34,7 @@ export class JobOutputs {
 
   constructor(
     private readonly pipelines: readonly Sinks[],
-    private readonly listener: LoadListener,
+    private readonly job: Pick<JobSettings, "listener" | "beforeWrite">,
   ) {
     this.#all = pipelines.flatMap((sinks) =>
       Array.from(sinks.all, ([stageId, sink]): Output => {
@@ -107,7 +107,7 @@ export class JobOutputs {
     const outputs = due.flatMap((it) =>
       it.sink.own.ending.output ? [[it, it.sink.own.ending.output] as const] : []
     );
-    const { states, failure } = await commitOutputs(new Map(outputs));
+    const { states, failure } = await commitOutputs(new Map(outputs), this.job.beforeWrite);
     for (const output of due) {
       output.state = states.get(output) ?? (failure ? "rolled_back" : "committed");
       output.sink.isCommitted = output.state === "committed";
@@ -129,7 +129,7 @@ export class JobOutputs {
   /** Names the targets that lack their records. */
   #warn(cause: string): void {
     const warn = (place: Partial<Output["place"]>, text: string): void =>
-      this.listener.onWarning(createProblem("target_not_written", { ...place, text }));
+      this.job.listener.onWarning(createProblem("target_not_written", { ...place, text }));
     for (const { place, replaced, pending: [first, ...others], state } of this.#all) {
       if (state !== "rolled_back") continue;
       if (replaced !== undefined) {

@@ -29,7 +29,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
 
 function toSections(settings: ValidSettings, settingsFile: string) {
   const { node, cluster, buffer, records, grpc, http, dns, tls, security } = settings;
-  const { sidecars, steps, limits, retention, alerts, log } = settings;
+  const { jobs, sidecars, steps, limits, retention, alerts, log } = settings;
   const ownAddr = node.raft_advertise_addr ?? node.raft_addr;
   return {
     node: {
@@ -64,6 +64,7 @@ function toSections(settings: ValidSettings, settingsFile: string) {
       maxDeadLetterBytes: records.max_dead_letter_bytes,
       maxDeadLettersInARow: records.max_dead_letters_in_a_row,
     },
+    jobs: { maxRuns: jobs.max_runs, leaseMs: jobs.lease_secs * 1_000 },
     grpc: {
       maxMessageSize: grpc.max_message_size,
       keepaliveIntervalSecs: grpc.keepalive_interval_secs,

@@ -8,6 +8,8 @@ export const CONFIG_LIMITS = {
   maxPerStage: { min: 1, max: 1_000_000_000 },
   backpressureThreshold: { above: 0, max: 1 },
   copies: { min: 1, max: 2 },
+  maxRuns: { min: 1, max: 1_000 },
+  runLeaseSecs: { min: 2, max: 600 },
   ownerTimeoutSecs: { min: 2, max: 600 },
   maxDeadLettersInARow: { min: 1, max: 1_000_000_000 },
   maxDeadLetterBytes: { min: 1_048_576, max: 1_099_511_627_776 },

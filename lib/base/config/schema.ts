@@ -188,6 +188,17 @@ const records = z.strictObject({
   }),
 }).describe("Records that sources push to the cluster.");
 
+const jobs = z.strictObject({
+  max_runs: integer(CONFIG_LIMITS.maxRuns).default(4).meta({
+    description: "Maximum number of runs on this node at the same time",
+    details: "Each is a process that takes up to the `memory` of its job. Further runs wait.",
+  }),
+  lease_secs: integer(CONFIG_LIMITS.runLeaseSecs).default(15).meta({
+    description: "Time without contact to the leader after which a run on this node ends",
+    details: "Another node takes it over after one and a half times as long.",
+  }),
+}).describe("Scheduled jobs.");
+
 const grpc = z.strictObject({
   max_message_size: integer(CONFIG_LIMITS.maxMessageSize).default(16_777_216).meta({
     description: "Maximum size of a request in bytes",
@@ -394,6 +405,7 @@ export const configSchema = z.strictObject({
   cluster,
   buffer,
   records,
+  jobs,
   grpc,
   http,
   dns,

@@ -15,5 +15,13 @@ export {
   type MemoryGauge,
 } from "./memory_budget.ts";
 export { freeMemoryForSteps, MemoryGuard } from "./memory_guard.ts";
-export { killCount, memoryLimit, memoryUse, openProcessMemory } from "./process_memory.ts";
+export {
+  freeUnusedMemory,
+  killCount,
+  limitProcessMemory,
+  memoryLimit,
+  memoryUse,
+  openProcessMemory,
+  volunteerForKill,
+} from "./process_memory.ts";
 export { openRunNotes } from "./run_note.ts";

@@ -24,6 +24,7 @@ type OpenLimit = { readonly file: Deno.FsFile; readonly origin: string };
 /** The limit files stay open, since the limit of a running container can change. */
 let limitFiles: readonly OpenLimit[] = [];
 let killsBeforeStart = 0;
+let ownLimitBytes = 0;
 let trimAllocator: ((padBytes: bigint) => number) | undefined;
 
 /** Needs all permissions of Deno, which guards /proc and /sys. Without them, it does nothing. */
@@ -41,6 +42,17 @@ export function openProcessMemory(): void {
   trimAllocator = attempt(() => Deno.dlopen("libc.so.6", symbols))?.symbols.malloc_trim;
 }
 
+/** Gives this process a lower limit than that of its machine. */
+export function limitProcessMemory(bytes: number): void {
+  ownLimitBytes = bytes;
+}
+
+/** Makes the kernel kill this process before its parent, when memory runs out. Needs all permissions. */
+export function volunteerForKill(): void {
+  if (Deno.build.os !== "linux") return;
+  attempt(() => Deno.writeTextFileSync("/proc/self/oom_score_adj", "1000"));
+}
+
 /** How many processes the kernel had killed in the cgroup for lack of memory, when this one started. */
 export function killCount(): number {
   return killsBeforeStart;
@@ -56,6 +68,7 @@ function readKillCount(limit: LimitFile | undefined): number {
 export function memoryLimit(): MemoryLimit {
   const limits: MemoryLimit[] = [
     { bytes: Deno.systemMemoryInfo().total, origin: "machine" },
+    { bytes: ownLimitBytes, origin: "job" },
     ...limitFiles.map(({ file, origin }) => ({
       bytes: attempt(() => readNumber(file)) ?? NaN,
       origin,

@@ -49,6 +49,7 @@ export const FILE_NAMES = {
   backups: "backups",
   history: "history",
   keys: "keys",
+  jobs: "jobs",
   audit: "audit",
   crashes: "crashes",
   run: "run.json",

@@ -1,6 +1,7 @@
 import { type Clock, groupProblems, type Millis, nodeId, type Problem } from "../../base/mod.ts";
 import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
 import { alertIdOf, type Pipeline } from "../../cluster/state/mod.ts";
+import { findJobProblems } from "../../scheduler/core/mod.ts";
 import { findMissingVoter, findNodeProblems } from "../problems/node_problems.ts";
 import { findPipelineProblems } from "../problems/pipeline_problems.ts";
 import { type ClusterProgress, findHealthyNodes, type SummaryReport } from "./cluster_progress.ts";
@@ -44,7 +45,11 @@ export class ClusterProblems {
       );
     const pipelines = [...plane.localState.pipelines.values()];
     const ofPipelines = pipelines.flatMap((pipeline) => this.ofPipeline(pipeline, report));
-    return { status, usage, problems: groupProblems(problems.concat(ofPipelines)).flat() };
+    return {
+      status,
+      usage,
+      problems: groupProblems([...problems, ...ofPipelines, ...this.#ofJobs()]).flat(),
+    };
   }
 
   /** The worst first. */
@@ -72,6 +77,12 @@ export class ClusterProblems {
       this.#withFirstStart(it)
     );
     return problems.length < 2 ? problems : groupProblems(problems).flat();
+  }
+
+  #ofJobs(): Problem[] {
+    const { plane: { localState: { jobs } }, clock } = this.options;
+    const problems = jobs.toArray().flatMap((job) => findJobProblems(job, jobs, clock.wall()));
+    return problems.map((it) => this.#withFirstStart(it));
   }
 
   /** A node forgets the start of a problem with a restart or a move, but an open alert has it. */

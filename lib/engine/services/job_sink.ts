@@ -19,6 +19,9 @@ export type Isolation = {
   readonly dropped: Set<bigint>;
 };
 
+/** Precedes each use of a sink. It never resolves in a run that has lost its lease. */
+export type WriteGate = (hasRecords: boolean) => Promise<void>;
+
 type Opened = { readonly step: OpenStep; readonly ending: JobEnding };
 
 export class JobSink {
@@ -35,6 +38,7 @@ export class JobSink {
   constructor(
     private readonly stageId: string,
     private readonly open: (ending: JobEnding, options?: Written) => OpenStep,
+    private readonly beforeWrite?: WriteGate,
   ) {
     const ending = {};
     this.own = { step: open(ending), ending };
@@ -76,6 +80,7 @@ export class JobSink {
     const blocked = this.#blocked.signal;
     try {
       blocked.throwIfAborted();
+      if (this.beforeWrite) await this.beforeWrite(false);
       return await task((this.#other ?? this.own).step, AbortSignal.any([signal, blocked]));
     } catch (error) {
       if (!blocked.aborted) throw error;
@@ -88,6 +93,7 @@ export class JobSink {
 
   async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const { isolation, stageId } = this;
+    if (this.beforeWrite) await this.beforeWrite(true);
     const call = (): Promise<readonly StepResult[]> =>
       this.run(signal, (step, either) => step.call(records, either));
     if (isolation === undefined) return await call();

@@ -26,7 +26,7 @@ import {
 } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { JobKeys } from "../keys/job_keys.ts";
-import { JobSink } from "./job_sink.ts";
+import { JobSink, type WriteGate } from "./job_sink.ts";
 import { findRequestScope } from "./request_scope.ts";
 import { SharedBackoff, type SharedBackoffOptions } from "./shared_backoff.ts";
 import { SinkWitness } from "./sink_witness.ts";
@@ -51,6 +51,7 @@ export type StepAccess =
     readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
     /** See `SinkContext.journal`; by pipeline. */
     readonly journals?: ReadonlyMap<string, LoadJournal>;
+    readonly beforeWrite?: WriteGate | undefined;
     readonly jobKeys?: JobKeys | undefined;
   };
 
@@ -133,6 +134,7 @@ export class StepService implements StageService {
             ending,
             mode: other ? part : access.mode,
           }),
+        access.beforeWrite,
       );
       this.#step = {
         ...sink.own.step,

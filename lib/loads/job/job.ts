@@ -2,7 +2,7 @@
 import type { Clock, Message, Millis, Problem, Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { RecordStore } from "../../cluster/storage/mod.ts";
-import type { RecordRouter } from "../../engine/mod.ts";
+import type { RecordRouter, WriteGate } from "../../engine/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import type { Advice, StageProblem } from "../../steps/mod.ts";
 import type { NamedOptions } from "./problems.ts";
@@ -17,6 +17,7 @@ export type JobSettings = {
   readonly timeoutMs: Millis;
   readonly listener: LoadListener;
   readonly advice?: Advice | undefined;
+  readonly beforeWrite?: WriteGate | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
 };
@@ -56,6 +57,8 @@ export type JobInput =
 
 /** The dead letters that their file had before this run. */
 export type Rejects = {
+  /** Whether they outlive the data directory, as those of a scheduled job do. */
+  readonly areReplicated?: boolean;
   /** Returns the metadata `load` of each. */
   readStamps(pipelineId: string): Promise<readonly (string | undefined)[]>;
   remove(pipelineId: string, isRemoved: (index: number) => boolean): Promise<void>;

@@ -156,6 +156,7 @@ export class KeptList {
     const lostCount = (this.list.ofKind("rejects")[0]?.rows ?? 0) - this.#deadCount;
     if (lostCount <= 0) return;
     this.#deadCount += lostCount;
+    if (this.options.job.rejects?.areReplicated) return;
     this.warn(
       "input_missed",
       `${this.options.dataDir} was restored or is new, and lacks dead letters of earlier runs: ${lostCount}; ` +

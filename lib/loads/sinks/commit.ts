@@ -1,5 +1,6 @@
 /** The only place that commits the outputs of sinks, for a group of tables and at the end of a job. */
 import { type Message, messageOf } from "../../base/mod.ts";
+import type { WriteGate } from "../../engine/mod.ts";
 import {
   findFailureKind,
   type JobOutput,
@@ -22,11 +23,13 @@ const UNKNOWN =
 /** Prepares all outputs, and then commits them. The caller closes them. */
 export async function commitOutputs<Key>(
   outputs: ReadonlyMap<Key, JobOutput>,
+  beforeWrite?: WriteGate,
 ): Promise<CommitResult<Key>> {
   const states = new Map<Key, CommitState>(outputs.keys().map((key) => [key, "rolled_back"]));
   for (const step of ["prepare", "commit"] as const) {
     for (const [key, output] of outputs) {
       try {
+        await beforeWrite?.(false);
         await output[step]();
         if (step === "commit") states.set(key, "committed");
       } catch (error) {

@@ -207,7 +207,7 @@ export class Sinks {
         output && commits ? [[id, output] as const] : []
       ),
     );
-    const { states, failure } = await commitOutputs(outputs);
+    const { states, failure } = await commitOutputs(outputs, this.job.beforeWrite);
     for (const sink of this.all.values()) await sink.restore();
     const open = states.values().find((it) => it !== "committed");
     return {

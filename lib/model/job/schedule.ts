@@ -48,7 +48,8 @@ export function lastSlot(schedule: Schedule, upTo: Millis): Millis | undefined {
     if (distance > LONGEST_GAP_MS) return undefined;
   }
   // Slots are whole seconds, so only one follows `before` at the end of the bisection.
-  let [before, behind] = [upTo - distance, upTo];
+  let before = upTo - distance;
+  let behind = upTo;
   while (behind - before > 1_000) {
     const middle = Math.floor((before + behind) / 2);
     if (hasSlotAfter(middle)) before = middle;

@@ -88,7 +88,9 @@ export function compilePipelines(
     if (manifest.kind === "Pipeline") pipelines.push(compiled);
     else {
       const settings = toJobSettings(manifest.spec, manifest.metadata.namespace);
-      jobs.push({ ...compiled, settings });
+      const jobErrors = compiler.locate(steps.checkJob?.(spec, settings) ?? []);
+      errors.push(...jobErrors);
+      if (jobErrors.length === 0) jobs.push({ ...compiled, settings });
     }
   }
   return { pipelines, jobs, errors };
@@ -158,12 +160,12 @@ class PipelineCompiler {
       ...alertsField(alerts?.silence ?? 0, alerts?.lag ?? 0),
     };
     if (this.errors.length > 0 || this.#hasInvalidReference) return undefined;
-    this.errors.push(...this.#locate(validatePipeline(pipeline)));
+    this.errors.push(...this.locate(validatePipeline(pipeline)));
     if (this.errors.length > 0) return undefined;
     const completed = this.steps.complete?.(pipeline) ?? pipeline;
     const found = Object.groupBy(this.steps.check(completed), ({ severity }) => severity);
-    this.errors.push(...this.#locate(found.error ?? []));
-    this.warnings.push(...this.#locate(found.warning ?? []));
+    this.errors.push(...this.locate(found.error ?? []));
+    this.warnings.push(...this.locate(found.warning ?? []));
     return this.errors.length === 0 ? completed : undefined;
   }
 
@@ -184,7 +186,7 @@ class PipelineCompiler {
   }
 
   /** Maps errors of the pipeline, as a server finds them, to the manifests. */
-  #locate(errors: readonly FieldError[]): ManifestError[] {
+  locate(errors: readonly FieldError[]): ManifestError[] {
     return errors.map(({ path, message }): ManifestError => {
       const [, list, index, member = ""] =
         /^config\.(stages|edges|dead_letter(?=\.(?:config|builtin)\b))(?:\[(\d+)\])?\.?(.*)$/s

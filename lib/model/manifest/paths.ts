@@ -16,6 +16,8 @@ export function toManifestPath(path: string): Path {
   if (/^(metadata|description)/.test(member)) return ["metadata"];
   if (/^dead_letter/.test(member)) return ["spec", "dlq"];
   if (member === "node_id") return ["spec", "node"];
+  if (member === "settings.schedule") return ["spec", "schedule"];
+  if (member === "settings.continues") return ["spec", "continue"];
   if (member === "edges") return ["spec", "steps"];
   return ["spec"];
 }

@@ -1,4 +1,5 @@
 import type { FieldError } from "../../base/mod.ts";
+import type { JobSettings } from "../job/mod.ts";
 import type { PipelineSpec, StageType } from "../pipeline/mod.ts";
 
 /** An error with an empty path concerns the whole step. */
@@ -30,4 +31,6 @@ export interface StepCatalog {
   check(
     pipeline: PipelineSpec,
   ): readonly (FieldError & { readonly severity: "error" | "warning" })[];
+  /** Further errors of a job whose steps are valid. */
+  checkJob?(pipeline: PipelineSpec, settings: JobSettings): readonly FieldError[];
 }

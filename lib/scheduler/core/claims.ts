@@ -18,16 +18,15 @@ const TURNS = 4;
 /** Returns how long the node waits after it has seen that the run is due. Infinity if it must not take the run. */
 export function findClaimDelay(job: Job, placement: Placement): Millis {
   const { nodeId, members, runningCounts, isRemoved } = placement;
-  const { onlyOn, lastNodeId } = job.memory;
+  const { onlyOn, directoryId, lastNodeId } = job.memory;
   const holder = onlyOn === undefined || isRemoved(onlyOn) ? undefined : onlyOn;
   const pinned = job.spec.pipeline.nodeId || holder;
   if (pinned !== undefined) return pinned === nodeId ? 0 : Infinity;
   const workers = members.filter(({ isWorker }) => isWorker);
   const candidates = (workers.length > 0 ? workers : members).map(({ id }) => id);
   // The node of an attempt that was cut short can have a newer data directory than the cluster.
-  const isRetry = (job.current?.attempts ?? 0) > 0;
   const hasDirectory = (id: NodeId): boolean =>
-    isRetry && job.spec.traits.continues && id === lastNodeId;
+    directoryId !== "" && job.spec.traits.continues && id === lastNodeId;
   const loadOf = (id: NodeId): number => hasDirectory(id) ? -1 : runningCounts.get(id) ?? 0;
   // Jobs with the same slot start at different nodes.
   const turnOf = (id: NodeId): number =>

@@ -10,4 +10,4 @@ export { ExpiryWatch } from "./expiry_watch.ts";
 export { findJobProblems } from "./job_problems.ts";
 export { findNextRun, requestRun } from "./next_run.ts";
 export { findOutlook, type JobOutlook } from "./outlook.ts";
-export { pendingSlotOf } from "./slots.ts";
+export { COUNTED_SLOTS, pendingSlotOf } from "./slots.ts";

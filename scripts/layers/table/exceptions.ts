@@ -17,6 +17,10 @@ export const ENTRIES: readonly string[] = [
   "databases/cutover.ts",
   "engine/catalog/cutover.ts",
   "engine/node_services.ts",
+  // Each process loads one side of a run.
+  "app/runs/launcher.ts",
+  "app/runs/run_process.ts",
+  "app/cli/jobs/mod.ts",
   // The types of a node without its implementation.
   "cluster/node/api.ts",
   // The gRPC method definitions without the server, for clients.
@@ -65,6 +69,7 @@ export const ROOT_FILES: readonly string[] = [
   "lib/app/components.ts",
   "lib/app/node_components.ts",
   "lib/app/node_http.ts",
+  "lib/app/node_jobs.ts",
   "lib/app/node_member.ts",
   "lib/app/node_memory.ts",
   "lib/app/owner_check.ts",

@@ -3,7 +3,7 @@ import { join } from "../../../base/paths/mod.ts";
 import { randomHex, systemRng, temporaryFolder } from "../../../base/system.ts";
 import { silentLogger } from "../../../base/telemetry/mod.ts";
 import { hidingStagesOf, inspectPipeline } from "../../../engine/catalog/mod.ts";
-import { AllowedFiles } from "../../../formats/mod.ts";
+import { AllowedFiles, type AllowedFolders } from "../../../formats/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { IN_TRIAL } from "../../../steps/mod.ts";
 import { CommandError } from "../errors.ts";
@@ -22,10 +22,11 @@ export function temporaryRejects(): string {
 export async function checkHidingSteps(
   specs: readonly PipelineSpec[],
   { clock, timers }: Io,
+  files: AllowedFolders = { folders: "all", dataDir: undefined },
 ): Promise<void> {
   const context = {
     mode: IN_TRIAL,
-    files: new AllowedFiles({ folders: "all", dataDir: undefined }),
+    files: new AllowedFiles(files),
     env: (name: string) => Deno.env.get(name),
     clock,
     timers,

@@ -16,7 +16,7 @@ import { hidesData } from "./hidden_data.ts";
 import { formatWarning, type ProblemReport } from "./problem_report.ts";
 import { formatReject } from "./reject_line.ts";
 import type { RepeatedReasons } from "./repeated_reasons.ts";
-import type { RejectsFile } from "./rejects_file.ts";
+import type { RejectStore } from "./rejects_file.ts";
 
 const PROGRESS_INTERVAL_MS: Millis = 500;
 
@@ -33,16 +33,18 @@ export class JobReport implements JobListener {
   constructor(
     private readonly io: Io,
     private readonly specs: readonly PipelineSpec[],
-    private readonly rejects: RejectsFile | undefined,
+    private readonly rejects: RejectStore | undefined,
     private readonly repeats: RepeatedReasons | undefined,
     private readonly problems: ProblemReport,
     /** What to do after dead letters are corrected. */
     private readonly replayRemedy: string = "run with --replay",
+    private readonly passProgress: JobListener["onProgress"] = () => {},
   ) {
     this.#startedAt = this.#shownAt = io.clock.monotonic();
   }
 
   onProgress(progress: JobProgress): void {
+    this.passProgress(progress);
     const now = this.io.clock.monotonic();
     if (now - this.#shownAt < PROGRESS_INTERVAL_MS) return;
     this.#shownAt = now;
@@ -89,7 +91,7 @@ export class JobReport implements JobListener {
     if (oldCount > 0) {
       io.err(
         `${rejects?.path} has ${formatCount(oldCount, "dead letter")} of earlier runs; ` +
-          `remove the lines to discard them, or after a correction, ${this.replayRemedy}\n`,
+          `${rejects?.discardRemedy}, or after a correction, ${this.replayRemedy}\n`,
       );
     }
     if (deadLetterCount === 0) return;

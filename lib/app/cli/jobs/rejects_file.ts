@@ -17,7 +17,11 @@ const STILL_LISTED =
 
 type Output = Pick<FileHandle, "datasync" | "close"> & { appendFile(text: string): Promise<void> };
 
+/** Where a job keeps its dead letters. */
+export type RejectStore = Pick<RejectsFile, keyof RejectsFile>;
+
 export class RejectsFile implements Disposable {
+  readonly discardRemedy: string = "remove the lines to discard them";
   #needsLineBreak = false;
   /** Pipelines whose dead letters were skipped. */
   readonly #others = new Set<string>();

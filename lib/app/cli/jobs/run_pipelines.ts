@@ -2,7 +2,6 @@
 import { join } from "../../../base/paths/mod.ts";
 import { createProblem, FatalError, type Problem, toProblemJson } from "../../../base/mod.ts";
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
-import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
 import {
   dismissVanished,
   findChainConflict,
@@ -30,7 +29,8 @@ import { checkHidingSteps, hidesData, temporaryRejects } from "./hidden_data.ts"
 import { readConfig } from "./job_config.ts";
 import { JobReport } from "./job_report.ts";
 import type { ProblemReport } from "./problem_report.ts";
-import { checkRewritable, RejectsFile } from "./rejects_file.ts";
+import type { NodeParts } from "./on_node.ts";
+import { checkRewritable, RejectsFile, type RejectStore } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output/output.ts";
 import { parseTimeFlag } from "../parse_time_flag.ts";
@@ -49,33 +49,33 @@ export type RunOptions = Pick<JobOptions, "batchLimits" | "advice"> & {
   readonly replayRemedy?: string;
   /** Whether the job could be run with `--data-dir`. */
   readonly canContinue: boolean;
+  /** Set for the run of a scheduled job. */
+  readonly node?: NodeParts;
 };
 
 /** Returns the exit code. */
 export async function runPipelines(
-  pipelines: readonly CompiledPipeline[],
+  pipelines: JobOptions["pipelines"],
   invocation: Invocation,
   io: Io,
   runOptions: RunOptions,
 ): Promise<number> {
-  const { problems, batchLimits, advice, replayRemedy } = runOptions;
+  const { problems, batchLimits, advice, replayRemedy, node } = runOptions;
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
   const timeoutMs = parseTimeFlag("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT);
-  const config = readConfig(invocation, io);
+  const config = node?.config ?? readConfig(invocation, io);
   const specs = pipelines.map(({ spec }) => spec);
-  await checkHidingSteps(specs, io);
+  await checkHidingSteps(specs, io, node?.files);
   const { clock, timers } = io;
   const files = { tls: config.tls, adminToken: undefined, hasPeers: false };
   const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
   const isDryRun = invocation.flagValues.has("dry-run");
   if (isDryRun) checkDryRun(specs, invocation);
+  const { flagValues } = invocation;
   const chosenPath = isDryRun ? undefined : lastValue("rejects");
   // The next run does not read the records of dead letters again.
   const rejectsPath = chosenPath ??
     (invocation.dataDir === undefined ? undefined : join(invocation.dataDir, DEFAULT_REJECTS));
-  const losesValues = specs.some((it) => hasTransientInput(it) && hidesData(it));
-  const filePath = rejectsPath ?? (losesValues ? temporaryRejects() : undefined);
-  const { flagValues } = invocation;
   problems.isStdoutTaken = isStdout(rejectsPath) || specs.some(printsRecords);
   checkStdinReaders(flagValues, specs.some(standardInputOf) ? ["the source"] : []);
   const readsAll = !flagValues.has("replay") &&
@@ -83,13 +83,8 @@ export async function runPipelines(
   const conflict = findReplaceConflict(specs, readsAll) ??
     (flagValues.has("replay") ? undefined : findChainConflict(specs));
   if (conflict !== undefined) throw new UsageError(conflict);
-  if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath, io);
-  else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
-  using rejects = filePath === undefined
-    ? undefined
-    : isStdout(filePath)
-    ? RejectsFile.onStdout(io)
-    : await RejectsFile.open(filePath, { isLazy: chosenPath === undefined });
+  using rejects = node?.rejects ??
+    await openRejects(specs, invocation, io, chosenPath, rejectsPath);
   const isOnlyCopy = rejects === undefined && specs.some(hasTransientInput);
   const report = new JobReport(
     io,
@@ -98,6 +93,7 @@ export async function runPipelines(
     chosenPath === undefined ? new RepeatedReasons(isOnlyCopy) : undefined,
     problems,
     replayRemedy,
+    node?.onProgress,
   );
   const input = inputOf(invocation, specs, rejects, report);
   const failure = Promise.withResolvers<never>();
@@ -108,7 +104,10 @@ export async function runPipelines(
       input,
       dataDir: invocation.dataDir,
       isFromStart: flagValues.has("from-start"),
-      rejects: rejects && oldLettersOf(rejects, input, report),
+      rejects: rejects &&
+        { ...oldLettersOf(rejects, input, report), areReplicated: node !== undefined },
+      files: node?.files,
+      beforeWrite: node?.beforeWrite,
       config,
       batchLimits,
       advice,
@@ -116,11 +115,12 @@ export async function runPipelines(
       clock,
       timers,
       listener: report,
-      signal: signals.signal,
+      signal: node ? AbortSignal.any([signals.signal, node.stopping]) : signals.signal,
       onFatal: failure.reject,
       certificates: credentials.tls.grpc,
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
+    node?.onResult(result);
     const ids = new Set(specs.map(({ id }) => id));
     const keepsLetters = invocation.dataDir !== undefined && !isDryRun && !options.isFromStart;
     const oldCount = keepsLetters ? (await rejects?.readMetadata(ids, STAMP_KEY))?.length ?? 0 : 0;
@@ -132,7 +132,7 @@ export async function runPipelines(
     problems.isStdoutTaken = true;
     if (isDryRun) printPlan(result, invocation, io, problems);
     else printOutcome(result, specs, invocation, outcomeIo, runOptions);
-    if (result.kind === "interrupted") return signals.signal.reason as number;
+    if (result.kind === "interrupted") return signals.signal.reason ?? SIGNAL_EXITS.SIGTERM;
     if (invocation.dataDir !== undefined && !isDryRun) {
       const own = { ...options, storage: invocation.dataDir };
       await Promise.race([failure.promise, dismissVanished(own, result.vanished)]);
@@ -195,6 +195,23 @@ function checkDryRun(specs: readonly PipelineSpec[], { flagValues }: Invocation)
   }
 }
 
+/** `path` is the chosen one, or that in the data directory. */
+async function openRejects(
+  specs: readonly PipelineSpec[],
+  invocation: Invocation,
+  io: Io,
+  chosenPath: string | undefined,
+  path: string | undefined,
+): Promise<RejectsFile | undefined> {
+  if (invocation.flagValues.has("replay")) await checkReplay(invocation, path, io);
+  else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
+  const losesValues = specs.some((it) => hasTransientInput(it) && hidesData(it));
+  const filePath = path ?? (losesValues ? temporaryRejects() : undefined);
+  if (filePath === undefined) return undefined;
+  if (isStdout(filePath)) return RejectsFile.onStdout(io);
+  return await RejectsFile.open(filePath, { isLazy: chosenPath === undefined });
+}
+
 function checkRejects(specs: readonly PipelineSpec[], path: string): void {
   const conflict = !isStdout(path)
     ? findRejectsConflict(specs, path)
@@ -226,7 +243,7 @@ async function checkReplay(
 function inputOf(
   { flagValues }: Invocation,
   specs: readonly PipelineSpec[],
-  rejects: RejectsFile | undefined,
+  rejects: RejectStore | undefined,
   report: JobReport,
 ): JobInput {
   if (rejects !== undefined && flagValues.has("replay")) {
@@ -251,7 +268,7 @@ function inputOf(
   return { kind: "sources" };
 }
 
-function oldLettersOf(rejects: RejectsFile, input: JobInput, report: JobReport): Rejects {
+function oldLettersOf(rejects: RejectStore, input: JobInput, report: JobReport): Rejects {
   return {
     readStamps: (id) => rejects.readMetadata(new Set([id]), STAMP_KEY),
     async remove(id, isRemoved) {
@@ -315,11 +332,11 @@ function printOutcome(
   specs: readonly PipelineSpec[],
   invocation: Invocation,
   io: Io,
-  { problems, canContinue }: RunOptions,
+  { problems, canContinue, node }: RunOptions,
 ): void {
   const { loads, pipelines } = result;
   const waiting = pipelines.reduce((sum, { waiting }) => sum + waiting, 0);
-  if (result.kind === "interrupted" || waiting > 0) {
+  if (node === undefined && (result.kind === "interrupted" || waiting > 0)) {
     const next = describeNextRun(specs, invocation, canContinue);
     io.err(`stopped before the end, with ${formatCount(waiting, "record")} waiting; ${next}\n`);
   }

@@ -2,10 +2,11 @@
 import { JOB_LIMITS } from "../../../base/mod.ts";
 import { type ApplyContext, type CommandRefusal, quote, refuse } from "../command.ts";
 import type { EndAttempt, ExpireAttempt, RenewAttempt, StartAttempt } from "./commands.ts";
+import { findRunning } from "./find_running.ts";
 import { finishRun } from "./finish_run.ts";
 import type { Job } from "./job.ts";
 import { withoutLetters } from "./letter_rules.ts";
-import { appendToLog, EMPTY_REPORT, findRunning, type Run } from "./run.ts";
+import { appendToLog, EMPTY_REPORT, type Run } from "./run.ts";
 
 const NOT_REPEATABLE = "it is not retried, since that could write rows twice";
 
@@ -28,7 +29,10 @@ export function startAttempt(
     attempt: { id: attemptId, leaseMs, renewals: 0, letterCount: 0 },
     report: { ...EMPTY_REPORT, log: run.report.log },
   };
-  return { ...job, current };
+  // After an attempt on another node, the directory of this one is outdated.
+  const kept = job.memory.lastNodeId === nodeId ? job.memory.directoryId : "";
+  const memory = { ...job.memory, directoryId: kept || attemptId, lastNodeId: nodeId };
+  return { ...job, current, memory };
 }
 
 export function renewAttempt(job: Job, command: RenewAttempt): Job | CommandRefusal {
@@ -48,10 +52,10 @@ export function endAttempt(
 ): Job | CommandRefusal {
   const run = findRunning(job.current, command);
   if ("ok" in run) return run;
-  const onlyOn = command.isKeptOnNode ? run.nodeId : undefined;
-  const memory = chunks === undefined && onlyOn === undefined
-    ? job.memory
-    : { ...job.memory, chunks: chunks ?? job.memory.chunks, onlyOn };
+  const onlyOn = command.isKeptOnNode ? run.nodeId : job.memory.onlyOn;
+  const memory = chunks === undefined
+    ? { ...job.memory, onlyOn }
+    : { ...job.memory, chunks, onlyOn: undefined, directoryId: "" };
   const letters = withoutLetters(job.letters, command.removedLetters);
   return conclude(
     { ...job, memory, letters },
@@ -76,20 +80,17 @@ export function expireAttempt(
     cause: error,
     log: appendToLog(run.report.log, `${error}\n`),
   };
-  const ending = { ...command, ending: "failed", mayHaveWritten: true } as const;
+  const ending = { ending: "failed", mayHaveWritten: true } as const;
   return conclude(job, { ...run, report }, ending, context);
 }
 
 /** Finishes the run, or lets it wait for its next attempt. */
 function conclude(
-  before: Job,
+  job: Job,
   run: Run,
-  end: Pick<EndAttempt, "attemptId" | "ending" | "mayHaveWritten">,
+  { ending, mayHaveWritten }: Pick<EndAttempt, "ending" | "mayHaveWritten">,
   context: ApplyContext,
 ): Job {
-  const { attemptId, ending, mayHaveWritten } = end;
-  const memory = { ...before.memory, lastAttemptId: attemptId, lastNodeId: run.nodeId };
-  const job = { ...before, memory };
   if (ending !== "failed" && ending !== "stopped") return finishRun(job, run, ending, context);
   if (run.isCancelling) return finishRun(job, run, "cancelled", context);
   const { settings: { retries, backoffMs }, traits } = job.spec;

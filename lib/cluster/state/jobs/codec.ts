@@ -126,7 +126,7 @@ export const JOB_HEAD: c.Codec<JobHead> = c.inline({
   lastLetterNumber: c.integer,
   memory: c.record<JobHead["memory"]>({
     onlyOn: c.nullable(NODE),
-    lastAttemptId: c.string,
+    directoryId: c.string,
     lastNodeId: c.nullable(NODE),
   }),
 });

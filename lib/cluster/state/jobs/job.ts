@@ -32,8 +32,9 @@ export type JobMemory = {
   readonly chunks: readonly Uint8Array[];
   /** Set if the directory is too large for the cluster. */
   readonly onlyOn: NodeId | undefined;
-  /** The last attempt that has ended. Its node can have a newer directory than `chunks`. */
-  readonly lastAttemptId: string;
+  /** Names the directory on `lastNodeId`, which can be newer than `chunks`. Empty once `chunks` has replaced it. */
+  readonly directoryId: string;
+  /** The node of the last attempt. */
   readonly lastNodeId: NodeId | undefined;
 };
 

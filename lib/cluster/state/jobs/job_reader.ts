@@ -23,7 +23,8 @@ export class JobReader {
     const head = JOB_HEAD.read(fields);
     const memory = { ...head.memory, chunks: this.#chunks };
     this.table.put({ ...head, letters: this.#letters, memory });
-    [this.#letters, this.#chunks] = [[], []];
+    this.#letters = [];
+    this.#chunks = [];
   }
 
   checkComplete(): void {

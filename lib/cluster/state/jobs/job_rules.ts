@@ -114,7 +114,7 @@ function createJob(spec: JobSpec, { time, revision }: ApplyContext): Job {
     missing: [],
     lastLetterNumber: 0,
     letters: [],
-    memory: { chunks: [], onlyOn: undefined, lastAttemptId: "", lastNodeId: undefined },
+    memory: { chunks: [], onlyOn: undefined, directoryId: "", lastNodeId: undefined },
   };
 }
 

@@ -3,7 +3,7 @@ import { JOB_LIMITS, MIB } from "../../../base/mod.ts";
 import { type ApplyContext, type CommandRefusal, refuse } from "../command.ts";
 import type { AddJobLetters, ChangeJobLetters } from "./commands.ts";
 import { countLetterBytes, type Job, type JobLetter } from "./job.ts";
-import { findRunning } from "./run.ts";
+import { findRunning } from "./find_running.ts";
 
 export function addLetters(job: Job, command: AddJobLetters): Job | CommandRefusal {
   const run = findRunning(job.current, command);

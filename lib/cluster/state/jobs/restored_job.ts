@@ -10,6 +10,7 @@ export function limitJobRevisions(job: Job, limit: Revision): Job {
     seenRevision: below(seenRevision),
     result: result && { ...result, revision: below(result.revision) },
     current: current && { ...current, openedRevision: Math.min(current.openedRevision, limit) },
+    history: job.history.map((run) => ({ ...run, openedRevision: below(run.openedRevision) })),
     letters: letters.map((it) => ({
       ...it,
       replayRevision: it.replayRevision && below(it.replayRevision),

@@ -1,7 +1,6 @@
 /** A run of a job, with all its attempts. */
 import { JOB_LIMITS, type Millis, type NodeId, type Revision } from "../../../base/mod.ts";
 import type { Period } from "../../../model/job/mod.ts";
-import { type CommandRefusal, quote, refuse } from "../command.ts";
 
 /** Stored by index, so these lists can only be appended to. */
 export const TRIGGERS = ["schedule", "after", "manual", "backfill", "replay"] as const;
@@ -107,15 +106,6 @@ export const EMPTY_REPORT: RunReport = {
 export function estimateRunBytes({ report: { tables, error, cause, log } }: Run): number {
   const tableBytes = tables.reduce((sum, it) => sum + 100 + it.name.length + it.cursor.length, 0);
   return 400 + tableBytes + error.length + cause.length + log.length;
-}
-
-/** Returns the run if the attempt is still its current one. */
-export function findRunning(
-  run: Run | undefined,
-  { jobId, attemptId }: { readonly jobId: string; readonly attemptId: string },
-): (Run & { readonly attempt: Attempt }) | CommandRefusal {
-  if (run?.attempt?.id === attemptId) return { ...run, attempt: run.attempt };
-  return refuse("aborted", `attempt ${attemptId} of job ${quote(jobId)} has ended`);
 }
 
 /** A log that is too long keeps its start and its end. */

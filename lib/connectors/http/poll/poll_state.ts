@@ -8,6 +8,7 @@ import type { PollOptions } from "./poll_options.ts";
 import { NOTHING_SEEN, PollPositions, type Seen, STORED_CHARS } from "./poll_position.ts";
 import type { Known, Scan } from "./poll_scan.ts";
 import { parsePollTemplate } from "./poll_template.ts";
+import { formatLevel, type SinceOptions } from "./since.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { withoutUser } from "../login.ts";
 
@@ -123,11 +124,9 @@ export class PollStates {
   /** Undefined for the position of another source. */
   decode(position: Uint8Array): PollState | undefined {
     const bytes = Buffer.from(position);
-    if (!bytes.toString("latin1", 0, 20).startsWith(`{"v":${VERSION},"exact":`)) {
-      return this.#decodeVersion1(position);
-    }
+    const stored = readHead(bytes);
+    if (stored === undefined) return this.#decodeVersion1(position);
     const end = bytes.indexOf("\n");
-    const stored: Stored = JSON.parse(bytes.toString("utf8", 0, end));
     const [kind, ...hidden] = stored.place;
     const text = this.#words.restore(hidden);
     const isDoubtful = stored.exact !== this.#identity.exact;
@@ -167,6 +166,18 @@ export class PollStates {
       : { kind: "link", text: page.href };
     return { place, seen, read: undefined };
   }
+}
+
+/** Returns the value of `${since}` for the next poll, if a position has one. */
+export function describeSince(position: Uint8Array, options: SinceOptions): string | undefined {
+  const [level] = readHead(Buffer.from(position))?.scan?.levels ?? [];
+  return typeof level === "string" ? formatLevel(BigInt(level), options) : undefined;
+}
+
+/** Undefined for a position of version 1. */
+function readHead(bytes: Buffer): Stored | undefined {
+  if (!bytes.toString("latin1", 0, 20).startsWith(`{"v":${VERSION},"exact":`)) return undefined;
+  return JSON.parse(bytes.toString("utf8", 0, bytes.indexOf("\n")));
 }
 
 /** Has only as many digests as a position can store. */

@@ -12,6 +12,7 @@ import { PageMemory } from "./page_memory.ts";
 import { templatesIn } from "./page_request.ts";
 import { POLL_OPTIONS, type PollOptions } from "./poll_options.ts";
 import { PollRun } from "./poll_run.ts";
+import { describeSince } from "./poll_state.ts";
 import { parsePollTemplate } from "./poll_template.ts";
 import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { checkCsvOptions } from "../../../formats/options/format_options.ts";
@@ -40,6 +41,10 @@ export const POLL = source({
   cursor: { field: next_cursor, parameter: cursor }`,
   shorthand: "url",
   needsFilledTargets: ({ resume, loadChecks }) => resume !== false && loadChecks !== "none",
+  describePosition(position, written) {
+    const { data: since } = POLL_OPTIONS.shape.since.safeParse(written.since);
+    return since && describeSince(position, since);
+  },
   secrets: new RegExp(`${REQUEST_SECRETS.source}|${SECRET_FIELDS.source}`, "i"),
   options: POLL_OPTIONS,
   check: (written) =>
