@@ -48,6 +48,7 @@ export {
 } from "./options/json_schema.ts";
 export {
   checkOptions,
+  findSecrets,
   OptionsError,
   optionsWithoutValues,
   resolveOptions,
@@ -58,6 +59,15 @@ export {
 export type { LoadChecks } from "./options/load_checks.ts";
 export { literalPasswords } from "./options/literal_secrets.ts";
 export { findMisplacedLists } from "./options/misplaced_lists.ts";
+export { formatPeriodOption, type Period } from "./options/period.ts";
+export {
+  checkVariableName,
+  fillPlaceholders,
+  listPlaceholders,
+  type Placeholder,
+  readVariable,
+  renderPeriod,
+} from "./options/placeholders.ts";
 export { Redactor } from "./options/redactor.ts";
 export {
   asReference,

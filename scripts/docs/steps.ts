@@ -103,6 +103,7 @@ A password that is written into a manifest is refused. So is a value of 16 or mo
 or \`token\` in a URL, header or body. Variables named
 \`CONVEYOR_*\` cannot be read. A replaced file takes effect within seconds, also in a running source.
 [Security](../security.md#secrets-of-pipelines) says what is removed from messages.
+In a job, [\`\${env.NAME}\`](../periods.md#variables) puts a variable that is no secret into a part of an option.
 
 ## Files
 

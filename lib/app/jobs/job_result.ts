@@ -4,7 +4,7 @@ import { isDatabase, type Load } from "../../loads/mod.ts";
 import type { JobResult, PipelineResult } from "./job_options.ts";
 import type { Ending, JobOutputs } from "./job_outputs.ts";
 import type { Ledger } from "./job_state.ts";
-import { replacedBy } from "./replace_conflicts.ts";
+import { replacedBy } from "../../engine/catalog/mod.ts";
 
 type Ledgers = ReadonlyMap<string, Ledger>;
 

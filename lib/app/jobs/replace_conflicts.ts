@@ -1,13 +1,7 @@
 /** Finds what keeps a job from replacing its targets, before it starts. */
 import { isSamePath } from "../../base/paths/mod.ts";
-import { filesOf, findStep, readsQueue, withCurrentNames } from "../../engine/catalog/mod.ts";
-import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-
-/** Names the target that a sink replaces; undefined if it replaces none. */
-export function replacedBy(sink: Pick<Stage, "builtin" | "config">): string | undefined {
-  const { builtin, config } = withCurrentNames(sink);
-  return findStep("sink", builtin)?.target?.replaced?.(config);
-}
+import { filesOf, findStep, readsQueue, replacedBy } from "../../engine/catalog/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 
 /** Why the job cannot replace its targets; undefined if it can, or has none. */
 export function findReplaceConflict(

@@ -48,6 +48,7 @@ with the next number.`,
       checkExpression(`template.${formatName(key)}`, expression)
     ),
   input: () => "stable",
+  isReadWhole: () => true,
   exactlyOnce: { rewind: ({ position }, sequence) => ({ sequence, position }) },
   create: (options, context) => ({
     async run({ from, push, signal }) {

@@ -5,7 +5,7 @@ import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 const NO_VARIABLES =
-  "`${…}` reads no environment variable; write the host, or give the whole URL as `{ env: NAME }`";
+  "a variable is written `${env.NAME}` in a job; on a node, give the whole URL as `{ env: NAME }`";
 
 export const HTTP_URL: z.ZodURL = z.url({
   protocol: /^https?$/,

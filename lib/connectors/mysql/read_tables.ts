@@ -49,6 +49,7 @@ import { waitForTransactions } from "./connection/open_transactions.ts";
 import { isTable } from "./columns/table.ts";
 import { avoidRepeatedHours, type Result } from "./read/repeated_hours.ts";
 import { refuseQuery, startQuery } from "./whole_query.ts";
+import { bindQuery } from "./columns/period.ts";
 
 type Options = SourceOptions & ZeroDates;
 
@@ -65,7 +66,7 @@ export function openDatabase(options: Options, run: Reading): TableDatabase {
 }
 
 async function openSnapshot(
-  options: Options,
+  given: Options,
   rules: TableRules,
   database: Database,
   { signal, context, context: { status } }: Reading,
@@ -80,13 +81,14 @@ async function openSnapshot(
   else if (form !== "whole") {
     await client.execute(`set lock_wait_timeout = ${Math.ceil(timeoutMs / 1_000) + 1}`);
   }
+  const query = given.query && await bindQuery(client, given.query, given.period);
+  const options = { ...given, query };
   const scanner = new MysqlScanner(patient, database);
   const plain = form === "whole" && !options.cursor?.length
     ? new MysqlScanner(client, database)
     : scanner;
   const session = new Session(scanner, plain, options, rules, status);
   await session.start();
-  const { query } = options;
   const { tables = [], skipped = [] } = query === undefined
     ? await findTables(form === "whole" ? client : patient, options, context)
     : {};

@@ -12,6 +12,8 @@ import {
 } from "../../databases/sql/options.ts";
 import { NAME_RULES } from "./columns/table.ts";
 import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
+import { findPeriodIn } from "../../databases/tables/period_parameters.ts";
+import { SYNTAX } from "./connection/quote.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
@@ -71,6 +73,7 @@ ${CHANGE_DETAILS}
     }),
     ...checkTemplate("table", table),
   ],
+  findPeriodSql: findPeriodIn("replaceWhere", SYNTAX),
   isBulk: true,
   ...sqlCapabilities(NAME_RULES),
   inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),

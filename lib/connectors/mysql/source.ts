@@ -5,11 +5,14 @@ import { URL_DETAILS } from "./connection/url.ts";
 import { WHOLE_ZERO_DATES_OPTION, whyNoZeroDates } from "./columns/zero_dates.ts";
 import {
   checkInput,
+  isReadWhole,
   loadsOf,
   pollingOptions,
   whyNotPolled,
 } from "../../databases/tables/options.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
+import { findPeriodIn } from "../../databases/tables/period_parameters.ts";
+import { SYNTAX } from "./connection/quote.ts";
 
 export const MYSQL_SOURCE = source({
   name: "mysql",
@@ -38,6 +41,8 @@ ${URL_DETAILS}`,
   whyJobOnly: (written) => whyNotPolled(written) ?? whyNoZeroDates(written),
   input: () => "rereadable",
   loads: loadsOf,
+  isReadWhole,
+  findPeriodSql: findPeriodIn("query", SYNTAX),
   inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: (options, context) =>
     tableSource(

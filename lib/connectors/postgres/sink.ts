@@ -13,6 +13,8 @@ import {
 import { CONVERT_OPTION, newerConversions } from "./convert/option.ts";
 import { NAME_RULES } from "./write/table.ts";
 import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
+import { findPeriodIn } from "../../databases/tables/period_parameters.ts";
+import { SYNTAX } from "./connection/syntax.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
@@ -80,6 +82,7 @@ ${CHANGE_DETAILS}
     ...checkTemplate("table", table),
   ],
   newerValues: ({ convert }) => newerConversions(convert),
+  findPeriodSql: findPeriodIn("replaceWhere", SYNTAX),
   isBulk: true,
   ...sqlCapabilities(NAME_RULES),
   cutover: true,

@@ -2,6 +2,7 @@ import { tableSource } from "../../databases/tables/table_source.ts";
 import { source } from "../../steps/define_step.ts";
 import {
   checkInput,
+  isReadWhole,
   loadsOf,
   pollingOptions,
   whyNotPolled,
@@ -9,6 +10,8 @@ import {
 import { checkOptions, URL_OPTION } from "./connection/checks.ts";
 import { URL_DETAILS } from "./connection/url_details.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
+import { findPeriodIn } from "../../databases/tables/period_parameters.ts";
+import { SYNTAX, withPeriod } from "./connection/syntax.ts";
 
 const OPTIONS = pollingOptions(
   URL_OPTION,
@@ -63,11 +66,16 @@ ${URL_DETAILS}`,
   whyJobOnly: whyNotPolled,
   input: () => "rereadable",
   loads: loadsOf,
+  isReadWhole,
+  findPeriodSql: findPeriodIn("query", SYNTAX),
   inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: (options, context) =>
     tableSource(
       options,
       context,
-      async (run) => (await import("./read_tables.ts")).openDatabase(options, run),
+      async (run) => {
+        const query = options.query && withPeriod(options.query, options.period);
+        return (await import("./read_tables.ts")).openDatabase({ ...options, query }, run);
+      },
     ),
 });

@@ -1,3 +1,4 @@
+import type { DatabaseSync } from "node:sqlite";
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import type { RowReader } from "../../steps/capabilities/mirror_ports.ts";
@@ -10,12 +11,16 @@ import { statementOf } from "./alterations.ts";
 import { makePrivateDatabase } from "./private_database.ts";
 import { DatabaseFile } from "./database_file.ts";
 import { isBusy, isConflict, lacksValue, toWriteError, unavailable } from "./errors.ts";
-import { readLinks, refuseReferrers, ReplacedTables } from "./replaced_tables.ts";
+import { readLinks, ReplacedTables } from "./replaced_tables.ts";
 import { SqliteRows } from "./row_reader.ts";
 import { sessionOf, type SqliteSession } from "./session.ts";
 import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
 import { valuesOf } from "./values.ts";
 import { SQLITE_LIMITS } from "./limits.ts";
+import type { ReplacedPart } from "../../databases/sql/job/replaced_part.ts";
+import { guardWrites } from "./guarded_session.ts";
+import { countRows } from "./replaced_part.ts";
+import { withPeriod } from "./syntax.ts";
 
 /** How often another process is waited for, which may hold the lock for a moment. */
 const [BUSY_TRIES, BUSY_PAUSE_MS] = [50, 20];
@@ -98,17 +103,18 @@ export class SqliteConnection implements Connection<SqliteColumn> {
     return Promise.resolve();
   }
 
-  replace(proof: ReplaceProof, syncs: boolean): Replacement<SqliteColumn> {
+  replace(proof: ReplaceProof, syncs: boolean, part?: ReplacedPart): Replacement<SqliteColumn> {
     const { signal } = new AbortController();
     const held = new HeldTransaction<SqliteSession>((body) => this.transaction(signal, body));
-    const tables = new ReplacedTables(proof);
+    const condition = part && withPeriod(part.condition, part.period);
+    const tables = new ReplacedTables(proof, condition);
+    const read = <T>(task: (database: DatabaseSync) => T): Promise<T> =>
+      this.inspect(signal, (session) => session.use(task));
     return {
-      transaction: (_, body) => held.run(body),
-      inspect: (names) =>
-        this.inspect(
-          signal,
-          (session) => session.use((it) => refuseReferrers(it, syncs ? [] : names)),
-        ),
+      transaction: (_, body) =>
+        held.run((session) => body(condition ? guardWrites(session, condition) : session)),
+      inspect: (names) => read((it) => tables.inspect(it, syncs ? [] : names)),
+      countPart: (name) => read((it) => countRows(it, name, condition)),
       hold: async (names, isDryRun) =>
         isDryRun ? [] : await held.run((session) => session.use((it) => readLinks(it, names))),
       clear: (names) => held.run((session) => session.use((it) => tables.clear(it, names))),

@@ -6,6 +6,7 @@ import { referredTo, type ReplaceProof } from "../../databases/sql/job/replace_p
 import { PermanentError, type TableLink } from "../../steps/step.ts";
 import { isRefusal } from "./errors.ts";
 import { foldCase, readTable } from "./table.ts";
+import { checkCondition, countRows } from "./replaced_part.ts";
 
 type Reference = {
   readonly parent: string;
@@ -28,7 +29,7 @@ export function hasRows(database: DatabaseSync, name: string): boolean {
 }
 
 /** Throws if emptying the tables would break or delete the rows of another one. */
-export function refuseReferrers(database: DatabaseSync, names: readonly string[]): void {
+function refuseReferrers(database: DatabaseSync, names: readonly string[]): void {
   const replaced = new Set(names.map(foldCase));
   for (const { parent, child } of database.prepare(REFERENCES).all() as Reference[]) {
     const isFromOutside = replaced.has(foldCase(parent)) && !replaced.has(foldCase(child));
@@ -51,11 +52,21 @@ export class ReplacedTables {
   firesTriggers = false;
   readonly #names: string[] = [];
 
-  constructor(private readonly proof: ReplaceProof) {}
+  /** `condition` is that of `replaceWhere`. */
+  constructor(private readonly proof: ReplaceProof, private readonly condition?: string) {}
+
+  /** Only reads. Throws the refusals of `clear`. */
+  inspect(database: DatabaseSync, names: readonly string[]): void {
+    refuseReferrers(database, names);
+    if (this.condition === undefined) return;
+    for (const name of names.filter((it) => exists(database, it))) {
+      checkCondition(database, name, this.condition);
+    }
+  }
 
   /** Returns the tables that have triggers. */
   clear(database: DatabaseSync, names: readonly string[]): string[] {
-    refuseReferrers(database, names);
+    this.inspect(database, names);
     const replaced = new Set(names.map(foldCase));
     const triggered = namesOf(
       database,
@@ -67,8 +78,10 @@ export class ReplacedTables {
     // Until the commit, so the order of the tables does not matter.
     database.exec("pragma defer_foreign_keys = on");
     for (const name of names.filter((it) => exists(database, it))) {
-      deleteRows(database, name);
-      if (hasRows(database, name)) this.proof.onRowsKept(name);
+      const otherCount = this.#countOthers(database, name);
+      deleteRows(database, name, this.condition);
+      if (countRows(database, name, this.condition) > 0) this.proof.onRowsKept(name);
+      if (this.#countOthers(database, name) < otherCount) this.proof.onOtherRowsLost(name);
     }
     this.#names.push(...names);
     this.firesTriggers ||= triggered.length > 0;
@@ -78,8 +91,7 @@ export class ReplacedTables {
   /** Call before the commit. */
   check(database: DatabaseSync): void {
     for (const name of this.#names.filter((it) => exists(database, it))) {
-      const found = database.prepare(`select count(*) as count from ${quoteName(name)}`).get();
-      this.proof.onCounted([name], Number(found?.count));
+      this.proof.onCounted([name], countRows(database, name, this.condition));
     }
     if (!exists(database, LOSSES)) return;
     const own = new Set(this.#names.flatMap((name) => tablesBehind(database, name)).map(foldCase));
@@ -87,11 +99,17 @@ export class ReplacedTables {
       if (!own.has(foldCase(name))) this.proof.onRowsLost(name);
     }
   }
+
+  #countOthers(database: DatabaseSync, name: string): number {
+    const { condition } = this;
+    return condition === undefined ? 0 : countRows(database, name, `${condition} is not true`);
+  }
 }
 
-function deleteRows(database: DatabaseSync, name: string): void {
+function deleteRows(database: DatabaseSync, name: string, condition: string | undefined): void {
   try {
-    database.prepare(`delete from ${quoteName(name)}`).run();
+    database.prepare(`delete from ${quoteName(name)}${condition ? ` where ${condition}` : ""}`)
+      .run();
   } catch (error) {
     if (!isRefusal(error)) throw error;
     throw new PermanentError(

@@ -9,6 +9,8 @@ import {
 } from "../../databases/sql/options.ts";
 import type { Finding } from "../../steps/step.ts";
 import { NAME_RULES } from "./table.ts";
+import { findPeriodIn } from "../../databases/tables/period_parameters.ts";
+import { SYNTAX } from "./syntax.ts";
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the database file, which is created" }),
@@ -57,6 +59,7 @@ ${CHANGE_DETAILS}`,
     ...checkTemplate("table", written.table),
   ],
   ...sqlCapabilities(NAME_RULES, (name) => name.toLowerCase()),
+  findPeriodSql: findPeriodIn("replaceWhere", SYNTAX),
   isBulk: true,
   files: { isLocal: true, outputPath: (config) => config.get("path") },
   create: async (...args) => (await import("./open_sink.ts")).openSink(...args),

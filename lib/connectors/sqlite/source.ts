@@ -3,6 +3,7 @@ import { isMap } from "../../steps/options/schema.ts";
 import {
   checkInput,
   hasOneInput,
+  isReadWhole,
   loadsOf,
   NEEDS_ONE_INPUT,
   QUERY_OPTION,
@@ -11,11 +12,15 @@ import {
 import { tableSource } from "../../databases/tables/table_source.ts";
 import { source } from "../../steps/define_step.ts";
 import { NEEDS_JOB } from "./errors.ts";
+import { findPeriodIn } from "../../databases/tables/period_parameters.ts";
+import { SYNTAX } from "./syntax.ts";
+import { PERIOD_OPTION } from "../../steps/options/period.ts";
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the database file" }),
   table: z.string().min(1).optional().meta({ description: "Name of a table or view" }),
   query: QUERY_OPTION,
+  period: PERIOD_OPTION,
   ...TABLES_OPTIONS,
   cursor: z.array(z.string().min(1)).optional().meta({
     description:
@@ -58,6 +63,8 @@ In a column that the sink has created, long numbers are decimals again, and obje
   whyJobOnly: () => NEEDS_JOB,
   input: () => "rereadable",
   loads: loadsOf,
+  isReadWhole,
+  findPeriodSql: findPeriodIn("query", SYNTAX),
   create: (options, context) =>
     tableSource(
       options,

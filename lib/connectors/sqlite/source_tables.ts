@@ -12,6 +12,7 @@ import { numberRepeated, parseStatement } from "../../databases/tables/statement
 import { DecisionError, PermanentError, type StepContext } from "../../steps/step.ts";
 import { foldCase, readTable, type SqliteColumn } from "./table.ts";
 import { applyExclusions } from "../../databases/tables/exclusions.ts";
+import { SYNTAX, withPeriod } from "./syntax.ts";
 
 export type SourceColumn = Pick<SqliteColumn, "name" | "type" | "isNotNull" | "isCreated">;
 
@@ -27,18 +28,13 @@ export type SourceTable = {
   readonly lastId?: bigint | undefined;
 };
 
-const SYNTAX = {
-  comment: String.raw`--[^\n]*|/\*[^]*?(?:\*/|$)`,
-  quoted: String.raw`'[^']*'|"[^"]*"|\[[^\]]*\]|\x60[^\x60]*\x60`,
-};
-
 export function findTables(
   database: DatabaseSync,
   options: TableOptions,
   context: StepContext,
 ): SourceTable[] {
   const { table, query } = options;
-  if (query !== undefined) return [describeQuery(database, query)];
+  if (query !== undefined) return [describeQuery(database, withPeriod(query, options.period))];
   const all = database.prepare(
     "select name, type from pragma_table_list where schema = 'main' order by 1",
   )

@@ -17,6 +17,7 @@ import type { Conversions } from "./conversions.ts";
 import type { ReplaceProof } from "./job/replace_proof.ts";
 import type { NameRules, Row } from "./rows.ts";
 import type { Column, ColumnRules, Table, TableShape } from "./table_shape.ts";
+import type { ReplacedPart } from "./job/replaced_part.ts";
 
 /** Rolls a write back, which is then repeated. */
 export class RepeatWrite extends Error {}
@@ -192,9 +193,10 @@ export interface Connection<C extends Column> {
   findUnsetCounters?(tables: readonly string[]): Promise<readonly string[]>;
   /**
    * Starts the replacement of a job, which reports to `proof` what its tables hold before it commits. With `syncs`, other
-   * tables can refer to them, as long as no row loses its parent.
+   * tables can refer to them, as long as no row loses its parent. With `part`, it deletes and counts only those rows,
+   * and its sessions throw WriteError for any other.
    */
-  replace(proof: ReplaceProof, syncs: boolean): Replacement<C>;
+  replace(proof: ReplaceProof, syncs: boolean, part?: ReplacedPart): Replacement<C>;
   close(): Promise<void>;
 }
 
@@ -202,6 +204,8 @@ export interface Connection<C extends Column> {
 export interface Replacement<C extends Column> extends Pick<Connection<C>, "transaction"> {
   /** Throws the refusals of `clear` that a read can find. Writes nothing, and locks out no writer. */
   inspect(names: readonly string[]): Promise<void>;
+  /** Counts the rows of its `ReplacedPart` in a table that exists. Writes nothing. */
+  countPart(name: string): Promise<number>;
   /** See `TargetMethods.hold`. A sync calls it before `clear`. */
   hold(names: readonly string[], isDryRun: boolean): Promise<readonly TableLink[]>;
   /** Call before the first write to these tables, which need not exist. Returns those that have triggers. */

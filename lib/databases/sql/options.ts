@@ -12,6 +12,7 @@ import type { TargetRules } from "../../steps/options/value_rule.ts";
 import { keyNames } from "../../steps/options/schema.ts";
 import type { ServerSettings } from "../../steps/options/server_settings.ts";
 import { ALLOWED_CHANGES, CONVERT_DESCRIPTION, convertOption } from "./declarations.ts";
+import { PERIOD_OPTION } from "../../steps/options/period.ts";
 
 export function tableOptions(tableDescription: string): typeof OTHERS & {
   readonly table: ReturnType<typeof template>;
@@ -47,6 +48,12 @@ const OTHERS = {
     since: 9,
   }),
   ...wholeOptions("the rows of the table"),
+  replaceWhere: z.string().trim().min(1).optional().meta({
+    description:
+      "For a job: an SQL condition for [the rows that it replaces](../periods.md#replacing-a-period); the others stay",
+    since: 9,
+  }),
+  period: PERIOD_OPTION,
   trustTriggers: z.boolean().default(false).meta({
     description:
       "Whether a row that a trigger, rule or conflict clause skips counts as delivered, and " +
@@ -70,7 +77,29 @@ export function checkTableOptions(written: Readonly<Record<string, unknown>>): F
   const conflicts = (written.replace === true ? others : []).map((path): Finding => {
     return { severity: "error", path, message: "cannot be combined with replace; remove one" };
   });
-  return [...checkWhole(written), ...conflicts, ...checkKeepRow(written)];
+  return [
+    ...checkWhole(written),
+    ...conflicts,
+    ...checkReplaceWhere(written),
+    ...checkKeepRow(written),
+  ];
+}
+
+/** `replaceWhere` is a `replace` that keeps the other rows. */
+export function withImpliedReplace<Options extends SqlOptions>(options: Options): Options {
+  return options.replaceWhere === undefined ? options : { ...options, replace: true };
+}
+
+function checkReplaceWhere(written: Readonly<Record<string, unknown>>): Finding[] {
+  if (written.replaceWhere === undefined) return [];
+  const others = ["replace", "requireEmpty", "deletes", "exactlyOnce"]
+    .filter((name) => written[name] === true);
+  if (written.keepRow === "first") others.push("keepRow: first");
+  return others.map((name) => ({
+    severity: "error",
+    path: "replaceWhere",
+    message: `cannot be combined with ${name}; remove one`,
+  }));
 }
 
 function checkKeepRow(
@@ -89,9 +118,14 @@ export function sqlCapabilities(
   rules: TargetRules,
   normalizeTable?: (name: string) => string,
 ): Required<Pick<SinkKind, "whyJobOnly" | "target" | "replica" | "exactlyOnce">> {
+  const whole = wholeTarget("table", "table");
+  const replaced = (config: Config): string | undefined =>
+    config.has("replaceWhere")
+      ? `the matching part of table ${config.get("table")}`
+      : whole.replaced?.(config);
   return {
     whyJobOnly: whyWholeNeedsJob,
-    target: { rules, ...wholeTarget("table", "table") },
+    target: { rules, ...whole, replaced },
     replica: { readOptions, normalizeTable },
     exactlyOnce: true,
   };
@@ -113,7 +147,7 @@ function readOptions(config: Config): ReplicaOptions {
 
 export const CHANGE_DETAILS: string =
   `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks). A job can
-[replace the rows of a table](../copy-reference.md#a-target-that-has-data).
+[replace the rows of a table](../copy-reference.md#a-target-that-has-data), or [those of a period](../periods.md#replacing-a-period).
 
 \`table\` can be \`\${record.metadata.table}\` or \`orders_\${record.json.year}\`; a value is part of one name.
 ${TEMPLATE_DETAILS}`;

@@ -24,7 +24,7 @@ import { refuseDeletes } from "./changes.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { writeUnlessExcluded } from "./write/excluded_tables.ts";
 import { SqlLoadTable } from "./job/load_table.ts";
-import type { SqlOptions } from "./options.ts";
+import { type SqlOptions, withImpliedReplace } from "./options.ts";
 import { RefusalSearch } from "./refusals/refusal_search.ts";
 import { findRefusal } from "./refusals/refusals.ts";
 import { SqlReplica } from "./replica.ts";
@@ -41,6 +41,7 @@ const GROWTH = 1.05;
 const MAX_PAUSED_CALLS = 32;
 
 export class SqlSink<C extends Column> implements Step {
+  private readonly options: SqlOptions;
   readonly #target: SqlTarget<C>;
   #maxRows = Infinity;
   /** The next pause of cells, in calls, and what is left of the current one. */
@@ -50,10 +51,11 @@ export class SqlSink<C extends Column> implements Step {
   constructor(
     private readonly dialect: Dialect<C>,
     connect: () => Connection<C>,
-    private readonly options: SqlOptions,
+    options: SqlOptions,
     private readonly context: SinkContext<"exactlyOnce">,
   ) {
-    this.#target = new SqlTarget(dialect, connect, options, context);
+    this.options = withImpliedReplace(options);
+    this.#target = new SqlTarget(dialect, connect, this.options, context);
   }
 
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
@@ -114,7 +116,8 @@ export class SqlSink<C extends Column> implements Step {
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#target.job?.expect(tables, signal);
-    for (const table of this.options.replace ? [] : tables) {
+    const { replace, replaceWhere } = this.options;
+    for (const table of replace && replaceWhere === undefined ? [] : tables) {
       const isOfDatabase = this.context.journal?.facts.readsTables ||
         table.input?.shape.fields.some(({ native }) => native);
       if (isOfDatabase) await this.#target.job?.addColumns(table, signal);

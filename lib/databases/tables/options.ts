@@ -9,6 +9,7 @@ import {
   type ServerSettings,
 } from "../../steps/options/server_settings.ts";
 import { LOGIN_OPTIONS, type ServerOptions } from "../../steps/login_options.ts";
+import { type Boundaries, PERIOD_OPTION } from "../../steps/options/period.ts";
 
 export type TableCursor = {
   readonly table?: string | undefined;
@@ -23,6 +24,7 @@ export type TableOptions = Selection & {
   readonly sync?: boolean | undefined;
   readonly table?: string | undefined;
   readonly query?: string | undefined;
+  readonly period?: Boundaries | undefined;
   readonly excludeColumns?: readonly string[] | undefined;
   readonly follow?: boolean;
   readonly interval?: number;
@@ -33,7 +35,8 @@ export type SourceOptions = TableOptions & ServerSettings & ServerOptions;
 export const JOB_ONLY = "only `once` without --data-dir";
 
 export const QUERY_OPTION: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
-  description: "A `select` to read in place of a table",
+  description:
+    "A `select` to read in place of a table; in a `Job`, it can have [`:start` and `:end`](../periods.md)",
 });
 
 export const TABLES_OPTIONS: {
@@ -88,6 +91,15 @@ export function loadsOf({ tables }: Written): "table" | "tables" {
   return tables === undefined ? "table" : "tables";
 }
 
+/** For the trait `isReadWhole`. A table continues by its primary key, which would miss the changes that a sink with a key expects. */
+export function isReadWhole(
+  { query, sync, cursor = [], cursors }: Written,
+  sinksHaveKeys: boolean,
+): boolean {
+  if (cursors !== undefined || !Array.isArray(cursor) || cursor.length > 0) return false;
+  return sync === true || query !== undefined || sinksHaveKeys;
+}
+
 /** For `check`. The schema skips its own rules if an option is a reference. */
 export function checkInput(written: Written): Finding[] {
   const refuse = (path: string, message: string): Finding[] => [
@@ -125,6 +137,7 @@ export function pollingOptions(
     ...LOGIN_OPTIONS,
     table: z.string().min(1).optional().meta({ description: tableDescription }),
     query: QUERY_OPTION,
+    period: PERIOD_OPTION,
     ...TABLES_OPTIONS,
     cursor: z.array(z.string().min(1)).default([]).meta({
       description:

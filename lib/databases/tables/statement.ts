@@ -17,7 +17,7 @@ export type Statement = {
   readonly isLimited: boolean;
 };
 
-type Token = { readonly text: string; readonly end: number };
+export type Token = { readonly text: string; readonly end: number };
 
 const READS = ["select", "with", "values", "table"];
 const WORD = String.raw`[\w$\u0080-\uffff]+`;
@@ -66,7 +66,8 @@ function hasClause(words: readonly string[], start: RegExp): boolean {
   return false;
 }
 
-function tokensOf(query: string, { comment, quoted, nestsComments }: Syntax): Token[] {
+/** Leaves out spaces and comments. Throws PermanentError for a comment without an end. */
+export function tokensOf(query: string, { comment, quoted, nestsComments }: Syntax): Token[] {
   const next = new RegExp(String.raw`(?<skipped>\s+|${comment})|${quoted}|${WORD}|[^]`, "y");
   const tokens: Token[] = [];
   for (let match = next.exec(query); match !== null; match = next.exec(query)) {

@@ -15,6 +15,12 @@ export function withCurrentNames({ builtin, config }: ConfiguredStep): Configure
   return { builtin, config: currentConfigOf({ stageType: "sink", builtin, config }) };
 }
 
+/** Names the target that a sink replaces; undefined if it replaces none. */
+export function replacedBy(sink: ConfiguredStep): string | undefined {
+  const { builtin, config } = withCurrentNames(sink);
+  return findStep("sink", builtin)?.target?.replaced?.(config);
+}
+
 /** Returns the columns by which a database updates rows; none for other sinks. */
 export function keyOfSink({ builtin, config }: Stage): string[] {
   const kind = findStep("sink", builtin);

@@ -14,6 +14,10 @@ import { sinksOf } from "./sinks.ts";
 import { isUnstatedFilter } from "./mirror_filters.ts";
 import { replicaOptionsOf } from "./target_tables.ts";
 import { validateServiceConfig } from "./service_config.ts";
+import { checkWithoutValues, listOpenOptions, NO_PERIOD, type StepUse } from "./step_values.ts";
+
+const NO_VARIABLES = "has ${env.…}, which only `once` and a `kind: Job` fill in; on a node, give " +
+  "the whole option as a reference, such as { env: NAME }";
 
 /** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */
 export function validateSteps(spec: PipelineSpec): FieldError[] {
@@ -34,7 +38,9 @@ export function checkSteps(spec: PipelineSpec): Finding[] {
     const findings = checkStep(stage);
     if (stage.stageType === "source") findings.push(...validateSourceId(id, stage).map(asError));
     if (stage.stageType === "source") findings.push(...checkLoop(spec, stage));
-    if (stage.stageType === "sink") findings.push(...checkDeletes(spec, stage));
+    if (stage.stageType === "sink") {
+      findings.push(...checkDeletes(spec, stage), ...checkSync(spec, stage));
+    }
     if (stage.stageType === "transform") findings.push(...checkFilter(spec, stage));
     const obstacle = isExactlyOnce(stage) &&
       whyNotExactlyOnce(spec, stage, (name) => findStep("source", name));
@@ -72,7 +78,10 @@ function describeFindings(
   parent: string,
   severity: Finding["severity"],
 ): string[] {
-  const findings = FINDINGS.getOrInsertComputed(spec, () => checkSteps(spec));
+  const findings = FINDINGS.getOrInsertComputed(
+    spec,
+    () => [...checkSteps(spec), ...findOpenOptions(spec).map(asError)],
+  );
   const prefix = `${parent}config.`;
   return findings.filter((it) => it.severity === severity && it.path.startsWith(prefix))
     .map(({ path, message }) => `${path.slice(prefix.length)}: ${message}`);
@@ -104,11 +113,24 @@ export function localSteps(spec: PipelineSpec): string[] {
 }
 
 /** Errors of the steps that no node can run. The options are valid. */
-export function validateForNodes({ stages }: PipelineSpec): FieldError[] {
-  return stages.flatMap(({ stageType, builtin, config }, i) => {
+export function validateForNodes(spec: PipelineSpec): FieldError[] {
+  const open = findOpenOptions(spec);
+  if (open.length > 0) return open;
+  return spec.stages.flatMap(({ stageType, builtin, config }, i) => {
     const kind = findStep(stageType, builtin);
     const message = kind?.whyJobOnly?.(writtenOptions(kind, config));
     return message === undefined ? [] : { path: `config.stages[${i}].config`, message };
+  });
+}
+
+/** Only a job fills in variables and periods, so a node would use their placeholders as text. */
+function findOpenOptions(spec: PipelineSpec): FieldError[] {
+  return stepsOf(spec).flatMap((step, i) => {
+    const parent = i < spec.stages.length ? `config.stages[${i}]` : "config.dead_letter";
+    return listOpenOptions(step).slice(0, 1).map(({ option, needs }) => ({
+      path: `${parent}.config.${option}`,
+      message: needs === "period" ? NO_PERIOD : NO_VARIABLES,
+    }));
   });
 }
 
@@ -137,8 +159,6 @@ export function validateNode(
   return [{ path, message }];
 }
 
-type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
-
 function checkStep({ stageType, builtin, config }: StepUse): Finding[] {
   const kind = findStep(stageType, builtin);
   if (kind === undefined) {
@@ -147,9 +167,11 @@ function checkStep({ stageType, builtin, config }: StepUse): Finding[] {
     const message = `unknown built-in ${stageType} ${JSON.stringify(builtin)}${hint}`;
     return [asError({ path: "builtin", message })];
   }
-  const options = fromStageConfig(config);
-  const errors = validateOptions(kind, options).map(asError);
-  const findings = errors.length > 0 ? errors : checkOptions(kind, options);
+  const findings = checkWithoutValues(kind, config, (known) => {
+    const options = fromStageConfig(known);
+    const errors = validateOptions(kind, options).map(asError);
+    return errors.length > 0 ? errors : checkOptions(kind, options);
+  });
   return findings.map((finding) => below("config", finding));
 }
 
@@ -176,6 +198,15 @@ function checkDeletes({ stages }: PipelineSpec, stage: Stage): Finding[] {
   const message =
     `stage ${unordered.id} has \`ordering: none\`, so older values can win; remove that option`;
   return [{ severity: "warning", path: "config.deletes", message }];
+}
+
+function checkSync({ stages }: PipelineSpec, { config }: Stage): Finding[] {
+  if (!config.has("replaceWhere")) return [];
+  if (!stages.some((it) => it.stageType === "source" && it.config.get("sync") === "true")) {
+    return [];
+  }
+  const message = "cannot be combined with the sync of the source; remove one";
+  return [asError({ path: "config.replaceWhere", message })];
 }
 
 function checkFilter(spec: PipelineSpec, stage: Stage): Finding[] {

@@ -19,6 +19,7 @@ import { findDirectSink, type SinkPlan } from "../sinks/sinks.ts";
 import { encodeMark, givenUp, toEndBatch, toFileBatch } from "./file_parts.ts";
 import type { PlannedFile } from "./plan_files.ts";
 import { UnlistedFiles } from "./unlisted_files.ts";
+import { replacedBy } from "../../engine/catalog/mod.ts";
 
 /** Without a list of loads, a file has no entry. */
 type DueFile = Pick<PlannedFile, "file"> & Partial<PlannedFile>;
@@ -148,7 +149,7 @@ export class FileInput extends Unit implements Input {
   /** Without a list of loads, a job that fails keeps only the rows that it has added to a database. */
   #mayLoadPart(): boolean {
     const { sinks } = this.parts.source;
-    return sinks.some(isDatabase) && sinks.every(({ config }) => config.get("replace") !== "true");
+    return sinks.some(isDatabase) && !sinks.some(replacedBy);
   }
 
   #declare({ reader, listing }: Surveyed): DeclaredTables | undefined {

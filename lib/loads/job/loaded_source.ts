@@ -5,6 +5,7 @@ import {
   keyOfSink,
   type OfferKind,
   offerOf,
+  replacedBy,
   withCurrentNames,
 } from "../../engine/catalog/mod.ts";
 import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
@@ -111,7 +112,7 @@ function readsFileNames({ stages, edges }: PipelineSpec): boolean {
 function writesRows({ builtin, config }: Stage): boolean {
   const target = findStep("sink", builtin)?.target;
   return (target?.toReplace !== undefined || target?.isStandardOutput === true) &&
-    config.get("deletes") !== "true" && config.get("replace") !== "true";
+    config.get("deletes") !== "true" && replacedBy({ builtin, config }) === undefined;
 }
 
 function targetOf(sink: Stage): string {

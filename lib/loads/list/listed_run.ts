@@ -9,6 +9,7 @@ import { KeptList, type KeptListOptions } from "./kept_list.ts";
 import { type Convert, openList } from "./open_list.ts";
 import { encodePosition } from "./state_file.ts";
 import { SinkTargets } from "./targets.ts";
+import { replacedBy } from "../../engine/catalog/mod.ts";
 
 type Options = KeptListOptions & { readonly feed: Feed; readonly report: LoadReport };
 
@@ -142,7 +143,7 @@ export class ListedRun {
 
   #replaces(group: Group | undefined): boolean {
     return group?.writes === "replace" ||
-      this.options.source.sinks.some(({ config }) => config.get("replace") === "true");
+      this.options.source.sinks.some(replacedBy);
   }
 
   /** Without the list in its transactions, a sink has written what the engine has finished, and will get what it has stored. */

@@ -55,7 +55,9 @@ export function fileRules(options: Partial<WholeOptions>, hasColumns: boolean): 
 
 /** For the trait `whyJobOnly`. */
 export function whyWholeNeedsJob(written: Readonly<Record<string, unknown>>): string | undefined {
-  const name = ["replace", "requireEmpty"].find((it) => written[it] === true);
+  const name = written.replaceWhere === undefined
+    ? ["replace", "requireEmpty"].find((it) => written[it] === true)
+    : "replaceWhere";
   return name && `${name} needs the end of a job; run the pipeline with once, or remove ${name}`;
 }
 

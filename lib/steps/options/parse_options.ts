@@ -58,6 +58,13 @@ export function checkOptions(kind: StepKind, value: unknown): readonly Finding[]
   ];
 }
 
+/** Returns the errors for literal secrets, also in options that are otherwise invalid. */
+export function findSecrets(kind: StepKind, value: unknown): FieldError[] {
+  const written = parse(kind, value).value;
+  const likely = likelySecrets(kind, written).filter(({ severity }) => severity === "error");
+  return [...literalSecrets(kind, written), ...likely];
+}
+
 /** Returns the valid options of a stage as its manifest has them. */
 export function writtenOptions(kind: StepKind, config: Config): Written {
   return parse(kind, fromStageConfig(config)).value as Written;

@@ -157,7 +157,7 @@ export function parseTemplateWith(source: string, compile: typeof compileJson): 
   return new Template(source, [...texts, text + source.slice(at)], slots);
 }
 
-function closingBrace(source: string, from: number): number | undefined {
+export function closingBrace(source: string, from: number): number | undefined {
   let depth = 1;
   for (const { 0: token, index } of source.slice(from).matchAll(TOKEN)) {
     if (token === "{") depth++;

@@ -21,14 +21,14 @@ export function databasePlaces(
       return found && {
         kind: "database",
         id: found.id,
-        stepFor(table, existing) {
+        stepFor(table, existing, { replaceWhere }) {
           const key = existing.kind === "update" ? { key: existing.key } : { createKey: true };
           const exactlyOnce = existing.kind === "continue" || undefined;
           const options = { ...found.options, table, create: true };
-          return {
-            name,
-            options: { ...options, ...key, exactlyOnce, ...wholeOptionsFor(existing) },
-          };
+          // `replaceWhere` is meant for a table that has data.
+          const isPartial = replaceWhere !== undefined && existing.kind === "refuse";
+          const whole = isPartial ? {} : wholeOptionsFor(existing);
+          return { name, options: { ...options, ...key, exactlyOnce, ...whole } };
         },
       };
     },

@@ -63,6 +63,8 @@ export type WriteMode = "refuse" | "append" | "update" | "replace";
 /** What holds for all targets of a sink. */
 export type SinkRules = {
   readonly mode: WriteMode;
+  /** Whether `replace` deletes only some rows, so that the columns must still fit the others. */
+  readonly keepsRows?: boolean;
   /** A `stream` has no columns, so its records keep their fields. */
   readonly kind: "database" | "file" | "stream";
   readonly database?: DatabaseRules;

@@ -51,7 +51,7 @@ function planTable(
   const columns = named.value.map((column) =>
     planColumn(column, findColumn(existing, column.field, named.value, rules.database), {
       table: name,
-      rules,
+      rules: rules.keepsRows ? { ...rules, mode: "append" } : rules,
       canConvert,
       widensToText,
       isTransformed: input?.isTransformed === true,

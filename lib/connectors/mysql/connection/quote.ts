@@ -1,7 +1,11 @@
 /** Names and strings in statements, whatever `sql_mode` is. */
 import { Buffer } from "node:buffer";
 import { DOT_IN_NAME } from "../../../databases/sql/column_types.ts";
-import { parseStatement, type Statement } from "../../../databases/tables/statement.ts";
+import {
+  parseStatement,
+  type Statement,
+  type Syntax,
+} from "../../../databases/tables/statement.ts";
 import type { Server } from "./link.ts";
 
 export function quoteName(name: string): string {
@@ -23,11 +27,18 @@ export function quoteText(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
 
-export function parseQuery(query: string, { hasEscapes }: Server): Statement {
+export function parseQuery(query: string, server: Server): Statement {
+  return parseStatement(query, syntaxOf(server));
+}
+
+/** The syntax in the default `sql_mode`. */
+export const SYNTAX: Syntax = syntaxOf({ hasEscapes: true });
+
+export function syntaxOf({ hasEscapes }: Pick<Server, "hasEscapes">): Syntax {
   const strings = hasEscapes
     ? String.raw`'(?:[^'\\]|\\[^])*'|"(?:[^"\\]|\\[^])*"`
     : `'[^']*'|"[^"]*"`;
   // The server runs what is in `/*! */`.
   const comment = String.raw`(?:#|--(?=\s|$))[^\n]*|/\*(?!M?!)[^]*?\*/`;
-  return parseStatement(query, { comment, quoted: `${strings}|\`[^\`]*\`` });
+  return { comment, quoted: `${strings}|\`[^\`]*\`` };
 }

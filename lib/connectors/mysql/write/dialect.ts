@@ -55,6 +55,8 @@ import type { TableCells } from "../../../databases/sql/write/bulk.ts";
 import { RowWriter } from "./write_rows.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 import type { ServerOptions } from "../../../steps/login_options.ts";
+import type { ReplacedPart } from "../../../databases/sql/job/replaced_part.ts";
+import { MysqlPart } from "./replaced_part.ts";
 
 export const MYSQL: Dialect<MysqlColumn> = {
   name: "mysql",
@@ -155,9 +157,10 @@ export class MysqlConnection implements Connection<MysqlColumn> {
     );
   }
 
-  replace(proof: ReplaceProof, syncs: boolean): Replacement<MysqlColumn> {
+  replace(proof: ReplaceProof, syncs: boolean, replaced?: ReplacedPart): Replacement<MysqlColumn> {
     const connect = (staging: Staging) => new MysqlConnection(this.options, this.context, staging);
-    return new MysqlReplacement(this.#database, proof, { ...this.options, syncs }, connect);
+    const part = replaced && new MysqlPart(replaced, this.options.serverSettings === true);
+    return new MysqlReplacement(this.#database, proof, { ...this.options, syncs, part }, connect);
   }
 
   close(): Promise<void> {
@@ -387,23 +390,28 @@ class MysqlSession implements Session<MysqlColumn> {
     return await client.query<TextRow>(needsLock ? `${sql} lock in share mode` : sql);
   }
 
-  write(
+  async write(
     tables: ReadonlyMap<string, TableShape<MysqlColumn>>,
     rows: readonly Row[],
     cells: Cells<MysqlColumn>,
   ): Promise<void> {
     this.#checkZone(tables, rows);
-    return new RowWriter(this.client, this.options, cells, this.staging.nameOf).write(tables, rows);
+    const { client, options, staging } = this;
+    await new RowWriter(client, options, cells, staging.nameOf).write(tables, rows);
+    for (const [name, table] of tables) await staging.part?.checkWrite(client, name, table);
   }
 
-  writeCells(
+  async writeCells(
     table: TableShape<MysqlColumn>,
     placed: TableCells<MysqlColumn>,
     cells: Cells<MysqlColumn>,
   ): Promise<boolean> {
     const { client, options, staging } = this;
     this.#checkZone(new Map([[placed.first.table, table]]), [placed.first]);
-    return new RowWriter(client, options, cells, staging.nameOf).writeCells(table, placed);
+    const writer = new RowWriter(client, options, cells, staging.nameOf);
+    const isWritten = await writer.writeCells(table, placed);
+    if (isWritten) await staging.part?.checkWrite(client, placed.first.table, table);
+    return isWritten;
   }
 
   #checkZone(tables: ReadonlyMap<string, TableShape<MysqlColumn>>, rows: readonly Row[]): void {

@@ -38,11 +38,18 @@ import {
   retiredNameOf,
   stagingNameOf,
 } from "./staging_table.ts";
+import { continueCounter, deleteByKey, type MysqlPart } from "./replaced_part.ts";
 
 /** What a session needs to write to the staging tables. */
 export type Staging = {
   readonly nameOf: (table: string) => string;
   readonly onAltered: (table: string, alteration: Alteration) => void;
+  readonly part?: MysqlPart | undefined;
+};
+
+type Options = ServerSettings & Pick<Staging, "part"> & {
+  readonly syncs: boolean;
+  readonly key: readonly string[];
 };
 
 type Replaced = {
@@ -71,12 +78,13 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   constructor(
     private readonly database: Database,
     private readonly proof: ReplaceProof,
-    private readonly options: ServerSettings & { readonly syncs: boolean },
+    private readonly options: Options,
     connect: (staging: Staging) => Connection<MysqlColumn>,
   ) {
     this.#locks = new NamedLocks(database);
     this.#staged = connect({
       nameOf: stagingNameOf,
+      part: options.part,
       onAltered: (table, alteration) => void this.#tables.get(table)?.alterations.push(alteration),
     });
   }
@@ -90,6 +98,12 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
 
   async inspect(names: readonly string[]): Promise<void> {
     await this.#inspect(await this.#connect(), names);
+  }
+
+  async countPart(name: string): Promise<number> {
+    const client = await this.#connect();
+    await this.#enterServerZone(client);
+    return await this.options.part?.countRows(client, name) ?? 0;
   }
 
   async hold(names: readonly string[], isDryRun: boolean): Promise<TableLink[]> {
@@ -114,7 +128,9 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       await this.#lock(client, name);
       this.#tables.set(name, { ...replaced, patch: patches.get(name) });
       await dropLeftovers(client, name);
-      if (exists(replaced)) await createStaging(client, name, replaced.table);
+      if (!exists(replaced)) continue;
+      await createStaging(client, name, replaced.table);
+      if (this.options.part) await continueCounter(client, name, replaced.table);
     }
     return names.filter((name) => found.get(name)?.table.hasTriggers);
   }
@@ -145,11 +161,12 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   /** Does all but the last statements. After its failure, the tables surely have their old rows. */
   async #stage(): Promise<Staged> {
     const client = await this.#connect();
+    const { part } = this.options;
     const existing = new Map([...this.#tables].filter(([, it]) => exists(it)));
     const renames: string[] = [];
     const retired: string[] = [];
     for (const [name, replaced] of this.#tables) {
-      if (exists(replaced) && !await isExchanged(client, name, replaced)) continue;
+      if (exists(replaced) && (part || !await isExchanged(client, name, replaced))) continue;
       const staging = stagingNameOf(name);
       if ((await readTable(client, staging)).columns.length === 0) continue;
       await this.#countRows(client, name, staging);
@@ -196,6 +213,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       }
       const isNew = table.columns.length === 0;
       if (!isNew) await this.#refuseReferrers(client, name, names);
+      if (!isNew) await this.options.part?.inspect(client, name, table);
       const mayHaveHiddenKeys = !isNew && await probeHiddenKeys(client, name, table);
       found.set(name, { table, mayHaveHiddenKeys, alterations: [] });
     }
@@ -230,20 +248,16 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   async #moveRows(client: Client, tables: ReadonlyMap<string, Replaced>): Promise<void> {
     const moves: string[] = [];
     for (const [name, { table }] of tables) moves.push(await moveStatement(client, name, table));
-    const { zone } = client.server;
     // Triggers run in the server's zone. A `timestamp` goes from column to column without a conversion.
-    if (this.options.serverSettings && zone !== undefined) await setZone(client, zone.setting);
+    await this.#enterServerZone(client);
     // Tables can refer to each other, so their keys are checked when all have their rows.
     await client.execute("set foreign_key_checks = 0");
     // The delete then locks the gaps too, so that other writers wait.
     await client.execute("set transaction isolation level repeatable read");
     await client.execute("begin");
     for (const [name, { table, patch }] of tables) {
-      for (const where of patch?.conditions.map((it) => ` where ${it}`) ?? [""]) {
-        const { rowCount, deletedCount } = await executeCounted(
-          client,
-          `delete from ${quoteTable(name)}${where}`,
-        );
+      for (const statement of await this.#listDeletes(client, name, patch)) {
+        const { rowCount, deletedCount } = await executeCounted(client, statement);
         // MariaDB counts a row for the table and for its partition.
         const isTwice = client.server.isMariaDb && / PARTITION BY /.test(table.version);
         if (deletedCount > (isTwice ? 2 : 1) * rowCount) this.proof.onRowsLost(undefined);
@@ -256,7 +270,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     for (const name of tables.keys()) {
       // A row can have been added to a referrer before the delete locked its parent.
       await this.#refuseReferrers(client, name, []);
-      await this.#countRows(client, name, name);
+      await this.#countRows(client, name, name, this.options.part);
       await checkForeignKeys(client, name);
       for (const it of this.options.syncs ? await findReferrers(client, name) : []) {
         if (checked.size < checked.add(fullNameOf(client, it)).size) {
@@ -266,8 +280,28 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     }
   }
 
+  async #listDeletes(
+    client: Client,
+    name: string,
+    patch: TablePatch | undefined,
+  ): Promise<string[]> {
+    const { part, key } = this.options;
+    const statement = `delete from ${quoteTable(name)}`;
+    if (part === undefined) {
+      return patch?.conditions.map((it) => `${statement} where ${it}`) ?? [statement];
+    }
+    const condition = await part.conditionFor(client, name, await readTable(client, name));
+    return [`${statement} where ${condition}`, ...key.length > 0 ? [deleteByKey(name, key)] : []];
+  }
+
+  async #enterServerZone(client: Client): Promise<void> {
+    const { zone } = client.server;
+    if (this.options.serverSettings && zone !== undefined) await setZone(client, zone.setting);
+  }
+
   /** `holder`: the table that has the rows of `name` now. */
-  async #countRows(client: Client, name: string, holder: string): Promise<void> {
+  async #countRows(client: Client, name: string, holder: string, part?: MysqlPart): Promise<void> {
+    if (part !== undefined) return this.proof.onCounted([name], await part.countRows(client, name));
     const [[count] = []] = await client.rows(`select count(*) from ${quoteTable(holder)}`);
     this.proof.onCounted([name], Number(count));
   }

@@ -7,16 +7,9 @@ import {
   numberRepeated,
   parseStatement,
   type Statement,
-  type Syntax,
 } from "../../../databases/tables/statement.ts";
 import { describe, type Query, quoteText } from "../connection/database.ts";
-
-const SYNTAX: Syntax = {
-  comment: String.raw`--[^\n\r]*|/\*`,
-  quoted: String
-    .raw`[eE]'(?:[^'\\]|''|\\[^])*'|'[^']*'|"[^"]*"|\$(?<tag>(?!\d)[\w\u0080-\uffff]*)\$[^]*?\$\k<tag>\$`,
-  nestsComments: true,
-};
+import { SYNTAX } from "../connection/syntax.ts";
 
 const PRIMARY_KEY = `
   select attname as name, position <= indnkeyatts as "isKey"

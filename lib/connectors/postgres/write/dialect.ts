@@ -41,6 +41,9 @@ import { planLines } from "./statements.ts";
 import { NAME_RULES, type PostgresColumn } from "./table.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 import type { ServerOptions } from "../../../steps/login_options.ts";
+import type { ReplacedPart } from "../../../databases/sql/job/replaced_part.ts";
+import { withPeriod } from "../connection/syntax.ts";
+import { countRows } from "./replaced_part.ts";
 
 export const POSTGRES: Dialect<PostgresColumn> = {
   name: "postgres",
@@ -134,6 +137,8 @@ export class PostgresConnection implements Connection<PostgresColumn> {
   }
 
   #mayCopy(table: TableShape<PostgresColumn>, { count, first }: Bulk): boolean {
+    // `COPY` does not return its rows, so they could not be checked.
+    if (this.options.replaceWhere !== undefined) return false;
     return count >= MIN_COPIED_ROWS && this.#parts.loads.isOpen(first.table, table);
   }
 
@@ -171,19 +176,20 @@ export class PostgresConnection implements Connection<PostgresColumn> {
       .catch((error) => [`the sequences cannot be checked: ${unavailable(error).message}`]);
   }
 
-  replace(proof: ReplaceProof, syncs: boolean): Replacement<PostgresColumn> {
+  replace(proof: ReplaceProof, syncs: boolean, part?: ReplacedPart): Replacement<PostgresColumn> {
+    const condition = part && withPeriod(part.condition, part.period);
     const { signal } = new AbortController();
     const held = new HeldTransaction<PostgresSession>((body) =>
       this.#database.transaction(signal, async (query) => {
         await query(HOLD);
-        await body(new PostgresSession(query, this.#parts));
+        await body(new PostgresSession(query, { ...this.#parts, condition }));
       }, {
         limitMs: POSTGRES_LIMITS.readMs,
         isPatient: true,
         isInServerZone: this.options.serverSettings,
       })
     );
-    const tables = new ReplacedTables(!this.options.triggers, proof, syncs);
+    const tables = new ReplacedTables(!this.options.triggers, proof, syncs, condition);
     return {
       transaction: (_, body) =>
         held.run((session) => writeDeferring(session, tables, body)).catch((error: unknown) => {
@@ -202,6 +208,15 @@ export class PostgresConnection implements Connection<PostgresColumn> {
         }),
       inspect: async (names) =>
         void await this.#database.transaction(signal, (query) => tables.inspect(query, names)),
+      countPart: (name) =>
+        this.#database.transaction(
+          signal,
+          (query) => countRows(query, quoteTable(name), condition),
+          {
+            limitMs: POSTGRES_LIMITS.readMs,
+            isInServerZone: this.options.serverSettings,
+          },
+        ),
       hold: (names, isDryRun) => held.run(({ query }) => tables.hold(query, names, isDryRun)),
       clear: (names, patches) => held.run(({ query }) => tables.clear(query, names, patches)),
       firesTriggers: () => tables.firesTriggers,

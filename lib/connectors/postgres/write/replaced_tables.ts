@@ -17,6 +17,7 @@ import {
 import { hasRows, refuseHiddenRows } from "./hidden_rows.ts";
 import { type Counters, findLosses, readCounters } from "./lost_rows.ts";
 import { WITH_REPLACED } from "./replaced_sets.ts";
+import { checkCondition, countRows, deletesOwnRows, filtered } from "./replaced_part.ts";
 
 export const AS_REPLICA = "set local session_replication_role = replica";
 
@@ -98,11 +99,12 @@ export class ReplacedTables {
   /** Set if the foreign keys are checked with each row, and not at the end: the cause, with its remedy. */
   whyCheckedAtOnce: string | undefined;
 
-  /** `mayMute`: triggers need not fire. */
+  /** `mayMute`: triggers need not fire. `condition` is that of `replaceWhere`. */
   constructor(
     private readonly mayMute: boolean,
     private readonly proof: ReplaceProof,
     private readonly syncs: boolean,
+    private readonly condition?: string,
   ) {}
 
   /** Only reads. Returns whether a table that the role cannot read whole refers to one of them. */
@@ -113,6 +115,7 @@ export class ReplacedTables {
     for (const target of targets) {
       const name = all[target.position] as string;
       await this.#inspectTarget(query, name, target);
+      if (this.condition !== undefined) await checkCondition(query, name, this.condition);
       // The plan of a sync can lack tables that `hold` gets.
       if (!this.syncs) await refuseFilledChild(query, name, target);
     }
@@ -172,12 +175,18 @@ export class ReplacedTables {
         await deleteRows(query, [`${fromOf(target, sqlNames)} where ${condition}`], [name]);
       }
     }
-    await deleteRows(query, emptied.map((it) => fromOf(it, sqlNames)), names);
+    const replacedOf = (target: Target): string =>
+      filtered(fromOf(target, sqlNames), this.condition);
+    const otherCounts = await this.#countOthers(query, emptied, all);
+    await deleteRows(query, emptied.map(replacedOf), names);
+    for (const [name, count] of await this.#countOthers(query, emptied, all)) {
+      if (count < (otherCounts.get(name) ?? 0)) this.proof.onOtherRowsLost(name);
+    }
     // A replica checks no key, and a row can have been added to a referrer before the delete locked its parent.
     if (this.isMuted && !this.syncs) await refuseReferrers(query, sqlNames);
     if (hasHiddenReferrer) await this.#checkLosses(query, sqlNames);
     for (const target of emptied.filter((it) => it.isReadable && it.hasRules)) {
-      if (await hasRows(query, fromOf(target, sqlNames))) {
+      if (await hasRows(query, replacedOf(target))) {
         this.proof.onRowsKept(all[target.position] as string);
       }
     }
@@ -252,13 +261,26 @@ export class ReplacedTables {
       .map((it) => this.syncs && it.isOnly ? { ...it, parts: [] } : it);
     const parts = new Set(targets.flatMap((it) => it.parts));
     for (const target of targets.filter((it) => it.isReadable && !parts.has(it.position))) {
-      const [found] = await query<{ readonly count: string }>(
-        `select count(*) from ${this.syncs ? fromOf(target, sqlNames) : sqlNames[target.position]}`,
-      );
+      const from = this.syncs ? fromOf(target, sqlNames) : sqlNames[target.position] as string;
       const names = [target.position, ...target.parts].map((it) => this.#names[it] as string);
-      this.proof.onCounted(names, Number(found?.count));
+      this.proof.onCounted(names, await countRows(query, from, this.condition));
       await this.#checkChildren(query, names[0] as string, target);
     }
+  }
+
+  /** Counts the rows outside the condition, in the tables whose delete can reach them. */
+  async #countOthers(
+    query: Query,
+    targets: readonly Target[],
+    names: readonly string[],
+  ): Promise<Map<string, number>> {
+    const counts = new Map<string, number>();
+    for (const { position, hasRules } of this.condition === undefined ? [] : targets) {
+      const name = names[position] as string;
+      if (!hasRules && !await deletesOwnRows(query, name)) continue;
+      counts.set(name, await countRows(query, quoteTable(name), `${this.condition} is not true`));
+    }
+    return counts;
   }
 
   async #readNewTargets(query: Query, names: readonly string[]): Promise<readonly Target[]> {

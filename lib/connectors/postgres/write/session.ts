@@ -48,6 +48,8 @@ import {
   type PostgresTable,
   readTable,
 } from "./table.ts";
+import { outsidePart } from "../../../databases/sql/job/replaced_part.ts";
+import { checkCondition } from "./replaced_part.ts";
 
 /** What the sessions of a connection share. */
 export type SessionParts = {
@@ -56,6 +58,8 @@ export type SessionParts = {
   /** Whether the role may keep triggers from firing. */
   readonly role: { isAllowed?: boolean };
   readonly loads: Loads;
+  /** The condition of `replaceWhere`, which each written row must meet. */
+  readonly condition?: string | undefined;
 };
 
 type Shapes = ReadonlyMap<string, TableShape<PostgresColumn>>;
@@ -159,6 +163,8 @@ export class PostgresSession implements Session<PostgresColumn> {
     if (serverSettings) await query(LEAVE_SERVER_ZONE);
     await alter(query, name, table as PostgresTable, alteration, mayClear);
     if (serverSettings) await query(ENTER_SERVER_ZONE);
+    const { condition } = this.parts;
+    if (condition && alteration.kind === "create") await checkCondition(query, name, condition);
   }
 
   async readNotes(owner: string, about?: NoteFilter): Promise<readonly Note[]> {
@@ -193,16 +199,18 @@ export class PostgresSession implements Session<PostgresColumn> {
   }
 
   async write(tables: Shapes, rows: readonly Row[], cells: Cells<PostgresColumn>): Promise<void> {
-    const { options: { deletes } } = this.parts;
+    const { options: { deletes }, condition } = this.parts;
     this.#checkZone(tables, rows);
     const emptied = rows.filter((it) => it.op === "truncate" && this.#isRefill(it));
     for (const { table } of emptied) {
       if (tables.get(table)?.columns[0]?.hasTriggers) await refuseCascades(this.query, table);
     }
     // The changes of a log go to rows that exist.
-    const loads = rows[0]?.isChange && rows[0].record.transaction ? undefined : this.parts.loads;
+    const isOfLog = rows[0]?.isChange && rows[0].record.transaction;
+    const loads = isOfLog || condition !== undefined ? undefined : this.parts.loads;
     if (loads !== undefined) await loads.inspect(this.query, tables, rows);
-    const statements = planStatements(rows, { deletes, tables, cells, loads, isEmpty: false });
+    const plan = { deletes, tables, cells, loads, condition, isEmpty: false };
+    const statements = planStatements(rows, plan);
     await this.#run(tables, statements, cells).catch(async (error: unknown) => {
       const isInexact = error instanceof WriteError && error.data.cause === "inexact_value";
       if (isInexact && rows.length === 1) await this.#awaitMigrations(tables, rows, cells);
@@ -303,9 +311,15 @@ export class PostgresSession implements Session<PostgresColumn> {
     checked.catch(() => {});
     // In order, since the later statements fail with the same error, but only the first knows what it means.
     let hasRepeats = false;
-    for (const answer of answers) hasRepeats = (await answer)[0]?.hasRepeats || hasRepeats;
+    let isOutside = false;
+    for (const answer of answers) {
+      const summaries = await answer;
+      hasRepeats ||= summaries[0]?.hasRepeats === true;
+      isOutside ||= summaries.some((it) => it.isOutside);
+    }
     await checked;
     if (hasRepeats) throw new WriteError("records have the same key", "unknown");
+    if (isOutside) throw outsidePart();
   }
 
   #send(statement: Ordinary, cells: Cells<PostgresColumn>): Promise<readonly Summary[]> {

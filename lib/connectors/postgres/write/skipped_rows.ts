@@ -12,7 +12,12 @@ export type RowCheck = {
 };
 
 /** The result of a statement that has its writes in `with`, and so no count in its command tag. */
-export type Summary = { readonly written?: number; readonly hasRepeats: boolean };
+export type Summary = {
+  readonly written?: number;
+  readonly hasRepeats: boolean;
+  /** Whether a written row does not match `replaceWhere`. A plain insert returns it for each row. */
+  readonly isOutside?: boolean;
+};
 
 /** Call right after the statement is sent, before a later one can change its rows. */
 export async function countSkipped(

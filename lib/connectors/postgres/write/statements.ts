@@ -53,6 +53,8 @@ export type Plan = {
   readonly isEmpty: boolean;
   /** Set if the rows may be copied. */
   readonly loads: Loads | undefined;
+  /** See `SessionParts.condition`. */
+  readonly condition?: string | undefined;
 };
 
 /** Returns the `COPY` for lines like that of `first`; undefined unless each value has a column that stores it unchanged. */
@@ -116,7 +118,7 @@ export function planStatements(rows: readonly Row[], plan: Plan): Statement[] {
 function planPart(
   rows: readonly [Row, ...Row[]],
   shape: TableShape<PostgresColumn>,
-  { cells, isEmpty, loads }: Plan,
+  { cells, isEmpty, loads, condition }: Plan,
 ): Statement[] {
   const [{ op, table }, { key }] = [rows[0], shape];
   const { canTruncate, isOnly, hasSpecialKey, deferrableKeys } = shape.table as PostgresTable;
@@ -127,6 +129,7 @@ function planPart(
     isOnly,
     hasSpecialKey: hasSpecialKey || isDeferrable,
     keepsFirst: shape.keepsFirst,
+    condition,
   };
   const checkOf = ({ columns, rows }: Run<PostgresColumn>, count: number): RowCheck | undefined => {
     if (key.length === 0) {

@@ -6,7 +6,7 @@ import type { PostgresColumn, PostgresTable } from "./table.ts";
 type Target =
   & Pick<TableOptions, "table" | "key">
   & Pick<PostgresTable, "isOnly" | "hasSpecialKey">
-  & { readonly keepsFirst?: boolean };
+  & { readonly keepsFirst?: boolean; readonly condition?: string | undefined };
 
 /** Types whose equality an index can use. */
 const INDEXED = /^(int[248]|numeric|text|varchar|bpchar|uuid|date|timestamp(tz)?|bytea)$/;
@@ -17,7 +17,7 @@ const INDEXED = /^(int[248]|numeric|text|varchar|bpchar|uuid|date|timestamp(tz)?
  * `onlyUpdates`, it inserts no row.
  */
 export function upsertStatement(
-  { table, key, isOnly, hasSpecialKey, keepsFirst }: Target,
+  { table, key, isOnly, hasSpecialKey, keepsFirst, condition }: Target,
   allColumns: readonly PostgresColumn[],
   columns: readonly PostgresColumn[],
   onlyUpdates: boolean,
@@ -38,7 +38,10 @@ export function upsertStatement(
   const isPartial = allColumns.some((it) =>
     it.isNeededToInsert && !columns.some(({ name }) => name === it.name)
   );
-  if (key.length === 0 || !(isPartial || onlyUpdates || hasSpecialKey)) return insert(records);
+  if (key.length === 0 || !(isPartial || onlyUpdates || hasSpecialKey)) {
+    return insert(records) +
+      (condition ? ` returning ${condition} is not true as "isOutside"` : "");
+  }
 
   // An insert checks its row before it looks for the key, so existing rows need an update.
   const keyColumns = read.filter(({ name }) => key.includes(name));
@@ -47,22 +50,36 @@ export function upsertStatement(
   const hasKey = keyColumns.map(equate("t.")).join(" and ");
   // Names with a dot cannot hide the table.
   const list = `"record.list" r`;
-  const isCounted = allColumns[0]?.maySkipRows === true;
-  const returning = isCounted ? " returning 1" : "";
+  const isCounted = allColumns[0]?.maySkipRows === true || condition !== undefined;
+  const returning = (row: string): string =>
+    isCounted ? ` returning ${condition === undefined ? "1" : row}` : "";
   const update = updated.length === 0 ? "" : `"record.updated" as (
-    update ${own} t set ${
-    updated.map(equate("")).join(", ")
-  } from ${list} where ${hasKey}${returning}),`;
+    update ${own} t set ${updated.map(equate("")).join(", ")} from ${list} where ${hasKey}${
+    returning("t.*")
+  }),`;
   const isNew = onlyUpdates ? "false" : `not exists (select from ${own} t where ${hasKey})`;
   const repeats = `from ${list} group by ${keyColumns.map(valueOf).join(", ")} having count(*) > 1`;
-  const counts = (update === "" ? ["inserted"] : ["inserted", "updated"])
-    .map((name) => `(select count(*) from "record.${name}")`);
+  const results = (update === "" ? ["inserted"] : ["inserted", "updated"])
+    .map((name) => `"record.${name}"`);
+  const counts = results.map((it) => `(select count(*) from ${it})`);
+  const outside = condition === undefined ? "" : `, ${selectOutside(table, results, condition)}`;
   const summary = isCounted
-    ? `select (${counts.join(" + ")})::int as written, exists (select ${repeats}) as "hasRepeats"`
+    ? `select (${
+      counts.join(" + ")
+    })::int as written, exists (select ${repeats}) as "hasRepeats"${outside}`
     : `select true as "hasRepeats" ${repeats}`;
   return `with "record.list" as (select * from ${records}), ${update}
-    "record.inserted" as (${insert(`${list} where ${isNew} order by r.position`)}${returning})
+    "record.inserted" as (${insert(`${list} where ${isNew} order by r.position`)}${returning("*")})
     ${summary}`;
+}
+
+/** The condition can qualify a column with the name of its table, so each result gets that name. */
+function selectOutside(table: string, results: readonly string[], condition: string): string {
+  const alias = quoteTable(table.slice(table.lastIndexOf(".") + 1));
+  const checks = results.map((it) =>
+    `exists (select from ${it} as ${alias} where ${condition} is not true)`
+  );
+  return `${checks.join(" or ")} as "isOutside"`;
 }
 
 /** A statement that counts the items of `$1` that a table with a key does not reflect after their write. */

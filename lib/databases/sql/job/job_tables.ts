@@ -40,6 +40,7 @@ import { type Column, TableShape } from "../table_shape.ts";
 import { firingTriggers } from "../triggers.ts";
 import { TargetReader } from "./target_facts.ts";
 import { narrowed } from "../widening.ts";
+import { ReplacedPart } from "./replaced_part.ts";
 
 type WrittenRows<C> = {
   readonly count: number;
@@ -58,6 +59,7 @@ export class JobTables<C extends Column> implements JobOutput {
   isPlanned = false;
   repeatedKeyCount = 0;
   hasCommitted = false;
+  readonly #part: ReplacedPart | undefined;
   readonly #keys: KeyConflicts | undefined;
   /** Counts the rows that are written. */
   readonly proof: ReplaceProof;
@@ -84,7 +86,9 @@ export class JobTables<C extends Column> implements JobOutput {
   ) {
     this.#keys = keys;
     this.proof = new ReplaceProof(options, dialect.normalize, status);
-    this.replacement = options.replace ? connection.replace(this.proof, syncs) : undefined;
+    const { replace, replaceWhere, period } = options;
+    this.#part = replaceWhere === undefined ? undefined : new ReplacedPart(replaceWhere, period);
+    this.replacement = replace ? connection.replace(this.proof, syncs, this.#part) : undefined;
   }
 
   /** `isDryRun`: no `expect` follows, which would find the refusals of `replace`. */
@@ -92,6 +96,7 @@ export class JobTables<C extends Column> implements JobOutput {
     return this.#turn.run(async () => {
       try {
         const plan = await this.#readPlan(input, signal);
+        this.#part?.notePlans(plan.tables);
         // A sync must know which table is refused. Its dry run compares, also for a role that only reads.
         if (this.syncs ? isDryRun : !isDryRun && plan.refusals.length === 0) return plan;
         const names = plan.tables.filter(({ action }) => action === "replace").map((it) => it.name);

@@ -11,6 +11,7 @@ import {
   type Dialect,
   LOADS_TABLE,
   PROGRESS_TABLE,
+  type Replacement,
   type Session,
   type TextRow,
 } from "../dialect.ts";
@@ -67,15 +68,22 @@ export class SqlLoadTable<C extends Column> implements LoadTable {
     const countEach = <T>(count: (name: string) => Promise<T>): Promise<T[]> =>
       Array.fromAsync(names, count);
     const countAlone = () => countEach((name) => this.#countAlone(name, limit));
-    if (names.length < 2) return await countAlone();
+    if (names.length < 2 || this.#partial !== undefined) return await countAlone();
     return await this.#inspect((session) => countEach((name) => session.countRows(name, limit)))
       .catch(countAlone);
+  }
+
+  /** With `replaceWhere`, only the rows that match are those of the job. */
+  get #partial(): Replacement<C> | undefined {
+    const { options, job } = this.target;
+    return options.replaceWhere === undefined ? undefined : job?.replacement;
   }
 
   /** Returns undefined, with a warning, after any error: a `statement_timeout` must not stop the load. */
   async #countAlone(name: string, limit: number): Promise<number | undefined> {
     try {
-      return await this.#inspect((session) => session.countRows(name, limit));
+      return await this.#partial?.countPart(name) ??
+        await this.#inspect((session) => session.countRows(name, limit));
     } catch (error) {
       this.signal.throwIfAborted();
       if ((await this.readColumns(name).catch(() => undefined))?.length === 0) return 0;

@@ -61,6 +61,14 @@ export class ReplaceProof {
     );
   }
 
+  /** The table has lost rows outside the condition of `replaceWhere`. */
+  onOtherRowsLost(table: string): void {
+    this.#refuse(
+      `a trigger or foreign key deletes rows of table ${table} that do not match replaceWhere`,
+      "disable that for the job",
+    );
+  }
+
   /** The role cannot find out what triggers or rules have done. */
   onUnknown(problem: string, remedy: string): void {
     this.#refuse(problem, remedy);

@@ -42,7 +42,7 @@ export class TargetReader<C extends Column> {
   ) {}
 
   async readRules(): Promise<SinkRules> {
-    const { dialect, options: { key, create, replace, requireEmpty } } = this;
+    const { dialect, options: { key, create, replace, replaceWhere, requireEmpty } } = this;
     const types: FieldType[] = [
       { kind: "timestamp", hasZone: true, precision: 6 },
       { kind: "timestamp", hasZone: false, precision: 6 },
@@ -54,6 +54,7 @@ export class TargetReader<C extends Column> {
     const adds = requireEmpty ? "refuse" : key.length > 0 ? "update" : "append";
     return {
       mode: replace ? "replace" : adds,
+      ...replaceWhere !== undefined && { keepsRows: true },
       kind: "database",
       database: {
         dialect: dialect.name,
@@ -195,6 +196,8 @@ export class TargetReader<C extends Column> {
   ): Promise<DefinitionChange | undefined> {
     const { dialect, options, session, advice, syncs } = this;
     if (input === undefined || !options.replace) return undefined;
+    // The rows that stay need the definition that the table has.
+    if (options.replaceWhere !== undefined) return undefined;
     if (!syncs && !input.shape.fields.some(({ native }) => native)) return undefined;
     const defined = { dialect, options, session, advice, name, table, input, syncs };
     const change = await compareDefinition(defined);
