@@ -12,9 +12,16 @@ type RunningJob = {
   close(): Promise<void>;
 };
 
-export async function writeManifest(folder: string, spec: string, name = "job"): Promise<void> {
-  const head = `apiVersion: conveyor.etl/v1\nkind: Pipeline\nmetadata: { name: ${name} }\n`;
-  await Deno.writeTextFile(join(folder, `${name}.yaml`), `${head}spec: { ${spec} }\n`);
+export function writeManifest(folder: string, spec: string, name = "job"): Promise<void> {
+  return Deno.writeTextFile(join(folder, `${name}.yaml`), manifestOf("Pipeline", name, spec));
+}
+
+export function writeJob(folder: string, spec: string, name = "job"): Promise<void> {
+  return Deno.writeTextFile(join(folder, `${name}.yaml`), manifestOf("Job", name, spec));
+}
+
+function manifestOf(kind: string, name: string, spec: string): string {
+  return `apiVersion: conveyor.etl/v1\nkind: ${kind}\nmetadata: { name: ${name} }\nspec: { ${spec} }\n`;
 }
 
 export function spawn(folder: string, args: readonly string[], name = "job"): Deno.ChildProcess {

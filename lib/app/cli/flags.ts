@@ -91,9 +91,19 @@ const DECLARED_FLAGS = {
     value: "EFFECT",
     help: "Also fail on this effect or a worse one: repeat, stalled, advice",
   },
+  schedule: {
+    value: "CRON",
+    help: 'With --print: print a job for this schedule, such as "0 2 * * *"',
+  },
+  "time-zone": {
+    value: "ZONE",
+    help: "Time zone of --schedule, such as Europe/Berlin (default UTC)",
+  },
   "from-start": {
     help: "Forget what --data-dir has of these pipelines, and read everything again",
   },
+  "no-wait": { help: "Return once the cluster has accepted the request" },
+  run: { value: "N", help: "Show this run of a job (default: the last one)" },
   // `register` has a flag of the same name, with a value.
   "status-check": { name: "check", help: "Exit with 1 if there is a problem other than advice" },
   where: {

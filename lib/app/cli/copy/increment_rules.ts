@@ -3,31 +3,31 @@ import type { Origin, Target } from "../../../steps/mod.ts";
 import { UsageError } from "../errors.ts";
 import { type CopyRequest, hasSeveralTables } from "./request.ts";
 
-/** Throws UsageError if such a copy could not continue. */
-export function checkIncrement(origin: Origin, target: Target, request: CopyRequest): void {
+/** Throws UsageError if such a copy could not continue. `flag` is the one that makes it continue. */
+export function checkIncrement(
+  origin: Origin,
+  target: Target,
+  request: CopyRequest,
+  flag: string,
+): void {
   const { cursors, query, existing, into, overlapMs, read, write } = request;
-  if (write.replace || read.unzip) {
-    throw new UsageError(
-      `--data-dir: copies only what is new; remove the option ${
-        write.replace ? "replace" : "unzip"
-      }`,
-    );
-  }
+  const whole = ["replace", "replaceWhere"].find((it) => write[it]) ?? (read.unzip && "unzip");
+  if (whole) throw new UsageError(`${flag}: copies only what is new; remove the option ${whole}`);
   if (origin.kind === "files") {
     if (read.format === "container" || read.since === "latest") {
       throw new UsageError(
-        "--data-dir: format=container and since=latest are for logs; read those with a pipeline",
+        `${flag}: format=container and since=latest are for logs; read those with a pipeline`,
       );
     }
     if (origin.readWholeAs === undefined) return;
     throw new UsageError(
-      `--data-dir: ${origin.readWholeAs} is always read whole; remove the flag and use --key, or ` +
+      `${flag}: ${origin.readWholeAs} is always read whole; remove the flag and use --key, or ` +
         "put its files into a folder",
     );
   }
   if (cursors.length === 0 && !request.syncs) {
     throw new UsageError(
-      "--data-dir: needs --cursor COLUMN, which rises with every new or changed row, such as " +
+      `${flag}: needs --cursor COLUMN, which rises with every new or changed row, such as ` +
         "updated_at or a serial id; or use --sync, which needs no directory",
     );
   }
@@ -36,7 +36,7 @@ export function checkIncrement(origin: Origin, target: Target, request: CopyRequ
     (target.kind === "file" || into?.includes("record.metadata.table") === false)
   ) {
     throw new UsageError(
-      "--data-dir: each table needs a target of its own; choose one with --table, or copy them into " +
+      `${flag}: each table needs a target of its own; choose one with --table, or copy them into ` +
         "a database or a folder under their names",
     );
   }

@@ -12,6 +12,7 @@ import { UsageError } from "../errors.ts";
 import { explainFor } from "./locations.ts";
 import { type Naming, planMasks } from "./masks.ts";
 import { type CopyRequest, hasSeveralTables } from "./request.ts";
+import type { Schedule } from "../../../model/job/mod.ts";
 
 type Options = WrittenStep["options"];
 
@@ -23,6 +24,8 @@ export type CopySteps = {
   readonly transforms: readonly WrittenStep[];
   readonly sink: WrittenStep;
 };
+
+export type JobFields = { readonly schedule: Schedule; readonly continue: boolean };
 
 const SOURCE_TABLE = "${record.metadata.table}";
 /** In a database and in a path, such a name needs no escape. */
@@ -64,13 +67,16 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
   }
 }
 
-export function manifestOf({ source, transforms, sink }: CopySteps): unknown {
+export function manifestOf({ source, transforms, sink }: CopySteps, job?: JobFields): unknown {
+  // Only a pipeline with the name `copy` has these checks by default, and a job is likely to be renamed.
+  const checks = job?.continue ? { loadChecks: "refuse" } : {};
   return {
     apiVersion: "conveyor.etl/v1",
-    kind: "Pipeline",
+    kind: job === undefined ? "Pipeline" : "Job",
     metadata: { name: "copy" },
     spec: {
-      source: { id: "from", [source.name]: source.options },
+      ...job,
+      source: { id: "from", [source.name]: merge(checks, source.options) },
       ...transforms.length > 0 &&
         { steps: transforms.map(({ name, options }) => ({ [name]: options })) },
       sink: { id: "to", [sink.name]: sink.options },

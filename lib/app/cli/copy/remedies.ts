@@ -57,8 +57,8 @@ export function adviceFor(steps: CopySteps): Advice {
 
 /** What to do after dead letters are corrected. `continues`: the copy has `--data-dir`. */
 export function replayRemedyFor(steps: CopySteps, continues: boolean): string {
-  const { replace, requireEmpty } = steps.sink.options;
-  if (replace || (steps.source.options.sync && !continues)) return "copy again";
+  const { replace, replaceWhere, requireEmpty } = steps.sink.options;
+  if (replace || replaceWhere || (steps.source.options.sync && !continues)) return "copy again";
   const replay = `run with --replay${requireEmpty ? " --append" : ""}`;
   if (readsDatabase(steps)) return replay;
   return continues

@@ -21,7 +21,7 @@ export type CopyRequest = {
   readonly overlapMs: number;
   readonly hasAppend: boolean;
   readonly syncs: boolean;
-  /** Whether the copy has `--data-dir`. */
+  /** Whether the copy has `--data-dir`, or is printed as a job that continues. */
   readonly continues: boolean;
   readonly existing: Existing;
   /** Of the source and of the sink. They replace those that `copy` chooses. */
@@ -53,9 +53,11 @@ const EXAMPLES: Partial<Record<FlagName, string>> = {
 };
 
 /** Throws UsageError. */
-export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): CopyRequest {
+export function parseRequest(
+  { flagValues }: Pick<Invocation, "flagValues">,
+  continues: boolean = flagValues.has("data-dir"),
+): CopyRequest {
   const all = (name: FlagName) => flagValues.get(name) ?? [];
-  const continues = flagValues.has("data-dir");
   if (continues) refuseReplace(flagValues);
   else {
     refuseWithoutDataDir(flagValues);

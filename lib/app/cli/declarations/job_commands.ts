@@ -46,6 +46,8 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       "write",
       "dry-run",
       "print",
+      "schedule",
+      "time-zone",
       "rejects",
       "replay",
       "force",
@@ -91,11 +93,13 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
     name: "once",
     summary: "Run pipelines without a server until their sources end",
     description:
-      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended, and dead letters go to rejects.jsonl in it. The path "-" of a file source is standard input.`,
+      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended, and dead letters go to rejects.jsonl in it. The path "-" of a file source is standard input. Manifests of \`kind: Job\` run one after another, each for its last complete period.`,
     exitCodes: EXIT_CODES,
     arguments: [],
     flags: [
       "file",
+      "from",
+      "to",
       "data-dir",
       "from-start",
       "rejects",
@@ -107,10 +111,16 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       "config",
       "output",
     ],
+    flagHelp: {
+      from: "Run a job for each period that starts at or after this date or time",
+      to: "End of that range, which is not part of it",
+    },
+    flagValueNames: { from: "TIME", to: "TIME" },
     requiredFlags: ["file"],
     examples: [
       ["Load a file", "once -f load.yaml"],
       ["Load what is new, from cron", "once -f load.yaml --data-dir state --rejects rejects.jsonl"],
+      ["Backfill a week of a job", "once -f payments.yaml --from 2026-03-01 --to 2026-03-08"],
       [
         "Deliver the dead letters again",
         "once -f load.yaml --data-dir state --rejects rejects.jsonl --replay",

@@ -33,29 +33,35 @@ export async function readManifests(
   return manifests;
 }
 
-/** Reads the pipelines in manifests. Throws CommandError with all errors. */
+/** Throws CommandError with all errors. */
+export async function readValidManifests(paths: readonly string[]): Promise<Manifests> {
+  return requireValid(await readManifests(paths));
+}
+
+/** Reads the pipelines in manifests, and those of their jobs. Throws CommandError with all errors. */
 export async function readPipelines(
   paths: readonly string[],
 ): Promise<readonly CompiledPipeline[]> {
-  return validPipelines(await readManifests(paths));
+  const { pipelines, jobs } = await readValidManifests(paths);
+  return [...pipelines, ...jobs];
 }
 
-/** As `readPipelines`. Steps that are not in the manifests are looked up on the server. */
-export async function readPipelinesFor(
+/** As `readValidManifests`. Steps that are not in the manifests are looked up on the server. */
+export async function readManifestsFor(
   paths: readonly string[],
   listServed: () => Promise<readonly PipelineSpec[]>,
-): Promise<readonly CompiledPipeline[]> {
+): Promise<Manifests> {
   const manifests = await readManifests(paths);
   const { errors } = manifests;
   if (errors.length === 0 || !errors.every(({ isUnknownStep }) => isUnknownStep)) {
-    return validPipelines(manifests);
+    return requireValid(manifests);
   }
-  return validPipelines(await readManifests(paths, await listServed()));
+  return requireValid(await readManifests(paths, await listServed()));
 }
 
-function validPipelines({ pipelines, errors }: Manifests): readonly CompiledPipeline[] {
-  if (errors.length > 0) throw new CommandError(formatManifestErrors(errors));
-  return pipelines;
+function requireValid(manifests: Manifests): Manifests {
+  if (manifests.errors.length > 0) throw new CommandError(formatManifestErrors(manifests.errors));
+  return manifests;
 }
 
 export function printWarnings(io: Io, pipelines: readonly CompiledPipeline[]): void {

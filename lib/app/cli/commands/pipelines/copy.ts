@@ -16,6 +16,8 @@ import { runJobCommand } from "../../jobs/job_command.ts";
 import type { ProblemReport } from "../../jobs/problem_report.ts";
 import type { Io } from "../../io.ts";
 import { runPipelines } from "../../jobs/run_pipelines.ts";
+import { checkRepeatable, continuesOnSchedule, parseSchedule } from "../../copy/schedule.ts";
+import { bindValues } from "../../jobs/bind_values.ts";
 
 export function run(invocation: Invocation, io: Io): Promise<number> {
   return runJobCommand(invocation, io, (problems) => runCopy(invocation, io, problems));
@@ -23,9 +25,12 @@ export function run(invocation: Invocation, io: Io): Promise<number> {
 
 async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport): Promise<number> {
   const { args: [from = "", to = ""], flagValues, dataDir } = invocation;
-  const given = parseRequest(invocation);
+  const schedule = parseSchedule(flagValues);
+  const unscheduled = schedule ? undefined : parseRequest(invocation);
   const origin = await locateOrigin(from, io.env, await findEarlierPattern(invocation));
   const target = await locateTarget(to, io.env);
+  const given = unscheduled ??
+    parseRequest(invocation, continuesOnSchedule(origin.place, flagValues));
   const isDatabase = origin.place.kind === "database";
   const misplaced = (isDatabase ? FILE_FLAGS : DATABASE_FLAGS).find((it) => flagValues.has(it));
   if (misplaced !== undefined) {
@@ -35,7 +40,9 @@ async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport):
     );
   }
   const request = resolveSync(origin.place, target.place, given);
-  if (dataDir !== undefined) checkIncrement(origin.place, target.place, request);
+  const stateFlag = dataDir === undefined ? "--schedule" : "--data-dir";
+  if (request.continues) checkIncrement(origin.place, target.place, request, stateFlag);
+  if (schedule !== undefined) checkRepeatable(origin.place, request);
   const steps = planCopy(origin.place, target.place, request);
   const warning = origin.place.kind === "files" && origin.place.warning;
   if (warning) problems.warn(createProblem("input_left_out", { text: `FROM: ${warning}` }));
@@ -47,13 +54,13 @@ async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport):
   if (flagValues.has("print")) {
     problems.flush();
     for (const [name] of secrets) io.out(`# Set ${name} to the URL with its password.\n`);
-    io.out(formatYaml(manifestOf(steps)));
+    io.out(formatYaml(manifestOf(steps, schedule && { schedule, continue: request.continues })));
     return EXIT.ok;
   }
   for (const [name, value] of secrets) Deno.env.set(name, value);
   problems.formatFlags = ({ stageId, options = [] }) =>
     formatFlags(steps, stageId === "from" ? "source" : "sink", options);
-  return await runPipelines(pipelines, invocation, io, {
+  return await runPipelines(pipelines.map((it) => bindValues(it, io)), invocation, io, {
     problems,
     canContinue: false,
     batchLimits: COPY_BATCH_LIMITS,

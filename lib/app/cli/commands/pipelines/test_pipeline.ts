@@ -28,6 +28,7 @@ import {
   recordStepData,
 } from "../../records/record_step.ts";
 import { isStdin } from "../../standard_streams.ts";
+import { bindTrialValues } from "../../../../engine/catalog/mod.ts";
 
 /** What became of a record. */
 type Result = "reached" | "filtered" | "dead";
@@ -45,7 +46,8 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
 
 async function runChecked(invocation: Invocation, io: Io): Promise<number> {
   const { args: [id], files, input = "", flagValues } = invocation;
-  const pipelines = await readPipelines(files);
+  const pipelines = (await readPipelines(files))
+    .map((it) => ({ ...it, spec: bindTrialValues(it.spec, (name) => io.env[name]) }));
   const dir = flagValues.get("cases")?.at(-1);
   if (dir !== undefined) return await runFolder(dir, pipelines, invocation, io);
   const spec = selectPipeline(pipelines.map(({ spec }) => spec), id);

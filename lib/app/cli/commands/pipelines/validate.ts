@@ -8,16 +8,18 @@ import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const manifests = await readManifests(invocation.files);
-  const { counts, pipelines, errors } = manifests;
+  const { counts, pipelines, jobs, errors } = manifests;
+  const all = [...pipelines, ...jobs];
   const isValid = errors.length === 0;
   const data = {
     valid: isValid,
     counts,
     pipelines: pipelines.map(({ spec }) => spec.id),
+    jobs: jobs.map(({ spec }) => spec.id),
     errors: errors.map(toData),
-    warnings: pipelines.flatMap(({ warnings }) => warnings).map(toData),
+    warnings: all.flatMap(({ warnings }) => warnings).map(toData),
   };
-  if (invocation.output === "table") printWarnings(io, pipelines);
+  if (invocation.output === "table") printWarnings(io, all);
   if (invocation.output === "table" && !isValid) io.err(`${formatManifestErrors(errors)}\n`);
   else printResult(io, invocation, data, () => formatCounts(manifests));
   return isValid ? EXIT.ok : EXIT.failure;
@@ -28,7 +30,8 @@ function toData({ file, line, path, message }: ManifestError): ManifestError {
 }
 
 function formatCounts({ counts }: Manifests): string {
-  const parts = Object.entries(counts).filter(([kind, count]) => count > 0 || kind === "Pipeline")
+  const parts = Object.entries(counts)
+    .filter(([kind, count]) => count > 0 || (kind === "Pipeline" && counts.Job === 0))
     .map(([kind, count]) => formatCount(count, kind.toLowerCase()));
   return `valid: ${parts.join(", ")}`;
 }
