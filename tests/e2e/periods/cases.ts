@@ -183,6 +183,18 @@ export const CASES = {
   },
 } satisfies Record<string, Case>;
 
+/** PostgreSQL writes such a table with an update and an insert in one statement. */
+export async function expectDeferrableKey(database: Database): Promise<void> {
+  await database.run(`create table deferred (id int primary key deferrable, paid date);
+    insert into deferred values (1, '2025-10-20'), (2, '2025-10-20')`);
+  const sink = sinkOf(database, "deferred", "key: id");
+  const strays = await runJob(CSV, sink, DAY, csvOf(["1,2025-10-21", "3,2025-10-25", "4,"]));
+  assert.match(strays.out, / 2 dead/);
+  await expectSuccess(runJob(CSV, sink, DAY, csvOf(["1,2025-10-25", "3,2025-10-25"])));
+  const select = "select id from deferred where paid = '2025-10-25' order by id";
+  assert.deepEqual(await database.run(select), ["1", "3"]);
+}
+
 export async function runCases(t: Deno.TestContext, database: Database): Promise<void> {
   for (const [name, run] of Object.entries(CASES)) await t.step(name, () => run(database));
 }

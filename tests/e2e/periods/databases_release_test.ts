@@ -2,7 +2,7 @@ import { join } from "@std/path";
 import { jobFolder } from "../../support/jobs.ts";
 import { testWithMysql } from "../../support/mysql/start.ts";
 import { createDatabase } from "../../support/shared_servers.ts";
-import { runCases } from "./cases.ts";
+import { expectDeferrableKey, runCases } from "./cases.ts";
 import { mysqlAt, postgresAt, sqliteAt } from "./databases.ts";
 
 /** The rules of Berlin for 2025. A new server has no named zones. */
@@ -17,8 +17,10 @@ Deno.test("periods and replaceWhere in SQLite", async (t) => {
 });
 
 Deno.test("periods and replaceWhere in PostgreSQL", async (t) => {
-  await using database = await createDatabase();
-  await runCases(t, await postgresAt(database.url));
+  await using server = await createDatabase();
+  const database = await postgresAt(server.url);
+  await runCases(t, database);
+  await t.step("a deferrable key", () => expectDeferrableKey(database));
 });
 
 testWithMysql("periods and replaceWhere", async (t, server) => {

@@ -327,6 +327,7 @@ class MysqlSession implements Session<MysqlColumn> {
       throw error;
     });
     this.staging.onAltered(name, alteration);
+    if (alteration.kind === "create") await this.staging.part?.indexStaging(patient, name);
     await this.#begin();
   }
 

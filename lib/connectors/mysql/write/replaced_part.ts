@@ -8,7 +8,7 @@ import { PermanentError } from "../../../steps/step.ts";
 import { bindCondition, type Clock, clockOf } from "../columns/period.ts";
 import { CREATED_FOR, type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
 import type { Client } from "../connection/database.ts";
-import { isLasting } from "../connection/errors.ts";
+import { errorNumber, isLasting } from "../connection/errors.ts";
 import { partsOf, quoteName, quoteTable } from "../connection/quote.ts";
 import { setZone, UTC } from "../connection/session_settings.ts";
 import { stagingNameOf } from "./staging_table.ts";
@@ -40,11 +40,24 @@ export class MysqlPart {
     await this.#select(client, name, `1 from ${quoteTable(name)}`, [`false and ${condition}`]);
   }
 
+  /** Call once the staging table exists. Without an index, each `checkWrite` would read all new rows again. */
+  async indexStaging(client: Client, name: string): Promise<void> {
+    const staging = stagingNameOf(name);
+    const table = await readTable(client, staging);
+    for (const { name: column } of this.#findNamed(table)) {
+      if (table.indexes.some(({ columns }) => columns[0] === column)) continue;
+      await client.execute(`alter table ${quoteTable(staging)} add index (${quoteName(column)})`)
+        .catch((error: unknown) => {
+          // A type such as `longtext` takes no index.
+          if (errorNumber(error) === 0) throw error;
+        });
+    }
+  }
+
   /** Call after each write to the staging table, in a session in UTC. Throws WriteError. */
   async checkWrite(client: Client, name: string, table: Columns): Promise<void> {
     const condition = await this.conditionFor(client, name, table);
-    const words = this.part.condition.toLowerCase();
-    const nulls = table.columns.filter((it) => words.includes(it.name.toLowerCase()))
+    const nulls = this.#findNamed(table)
       .map((it) => `${quoteName(it.name)} is null and ${condition} is null`);
     // The condition can qualify a column with the name of its table.
     const rows = `1 from ${quoteTable(stagingNameOf(name))} as ${quoteName(partsOf(name)[0])}`;
@@ -57,6 +70,12 @@ export class MysqlPart {
     } finally {
       if (zone !== undefined) await setZone(client, UTC);
     }
+  }
+
+  #findNamed({ columns }: Columns): MysqlColumn[] {
+    return columns.filter(({ name }) =>
+      new RegExp(String.raw`(?<![\w:])${RegExp.escape(name)}(?!\w)`, "i").test(this.part.condition)
+    );
   }
 
   /** Returns the first row that meets any of the conditions; empty if there is none. */

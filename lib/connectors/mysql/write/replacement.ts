@@ -130,7 +130,9 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       await dropLeftovers(client, name);
       if (!exists(replaced)) continue;
       await createStaging(client, name, replaced.table);
-      if (this.options.part) await continueCounter(client, name, replaced.table);
+      if (this.options.part === undefined) continue;
+      await continueCounter(client, name, replaced.table);
+      await this.options.part.indexStaging(client, name);
     }
     return names.filter((name) => found.get(name)?.table.hasTriggers);
   }
