@@ -1,4 +1,5 @@
 /** Makes pipelines forget their earlier runs. */
+import { standardInputOf } from "../../engine/catalog/mod.ts";
 import { join } from "../../base/paths/mod.ts";
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
@@ -6,7 +7,6 @@ import { JobKeys } from "../../engine/mod.ts";
 import { getOwnedPartitions } from "../../cluster/state/mod.ts";
 import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { standardInputOf } from "./check_pipelines.ts";
 import type { JobNode } from "./job_node.ts";
 import {
   dropWaiting,

@@ -1,4 +1,5 @@
 /** One run of the pipelines of a job, until its sources have ended and its records are finished. */
+import { standardInputOf } from "../../engine/catalog/mod.ts";
 import { createProblem, type Millis, type Problem } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { JobKeys, Origin } from "../../engine/mod.ts";
@@ -14,7 +15,6 @@ import {
   Sinks,
 } from "../../loads/mod.ts";
 import type { Mode, StageProblem } from "../../steps/mod.ts";
-import { standardInputOf } from "./check_pipelines.ts";
 import { JobErrors } from "./job_errors.ts";
 import type { Delivery, JobNode } from "./job_node.ts";
 import type { JobOptions, JobResult } from "./job_options.ts";

@@ -3,8 +3,7 @@ import { createProblem, messageOf, type Problem } from "../../base/mod.ts";
 import type { JobSink } from "../../engine/mod.ts";
 import { commitOutputs, type CommitState, type JobSettings, type Sinks } from "../../loads/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { standardInputOf } from "./check_pipelines.ts";
-import { replacedBy } from "../../engine/catalog/mod.ts";
+import { replacedBy, standardInputOf } from "../../engine/catalog/mod.ts";
 
 /** Why a job replaces nothing. */
 const CAUSES = {

@@ -6,10 +6,8 @@
  * Owns: the node, the keys of `dedupe` between runs, and the decision that a job has ended.
  * Never: deletes a dead letter that its listener has not stored or printed, or reads a file or table itself.
  */
-export { findNodeNeeds, standardInputOf } from "./check_pipelines.ts";
 export type { JobListener, JobOptions, JobResult, PipelineResult } from "./job_options.ts";
 export type { JobProgress } from "./job_state.ts";
-export { findReplaceConflict } from "./replace_conflicts.ts";
 export { runJob } from "./run_job.ts";
 export { findChainConflict, findRejectsConflict } from "./shared_files.ts";
 export { isStream } from "./streams.ts";

@@ -2,6 +2,7 @@
  * What a pipeline needs of the nodes of its cluster. An older node cannot load a condition with a function that it
  * lacks, and retries a step that it cannot open without end.
  */
+import { ConveyorError } from "../../base/mod.ts";
 import type { Condition, PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { featureVersionOf } from "../../model/expressions/mod.ts";
 import {
@@ -21,6 +22,12 @@ type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
 export function findNewerFeature(spec: PipelineSpec, featureVersion: number): string | undefined {
   const newer = featuresOf(spec).find(({ since }) => since > featureVersion);
   return newer && `${newer.name} needs this version on all nodes: upgrade them first`;
+}
+
+/** Throws ConveyorError `failed_precondition` with the text of `findNewerFeature`. */
+export function requireFeatures(spec: PipelineSpec, featureVersion: number): void {
+  const newer = findNewerFeature(spec, featureVersion);
+  if (newer !== undefined) throw new ConveyorError("failed_precondition", newer);
 }
 
 function featuresOf({ stages, edges, deadLetter }: PipelineSpec): Feature[] {

@@ -13,6 +13,7 @@ import {
 } from "../../steps/mod.ts";
 import { withFilterDefaults } from "./mirror_filters.ts";
 import { findStep } from "./steps.ts";
+import { validateJob } from "./validate_job.ts";
 import { checkSteps, sourceIdOf } from "./validate_steps.ts";
 import { aliasScopeOf, findOldNames, toStored } from "../../model/aliases/mod.ts";
 
@@ -74,4 +75,5 @@ export const MANIFEST_STEPS = {
   sourceIdOf,
   complete: withFilterDefaults,
   check: checkSteps,
+  checkJob: validateJob,
 };

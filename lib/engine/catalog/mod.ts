@@ -10,7 +10,7 @@ export { PLACES } from "../../connectors/mod.ts";
 export { filesOf } from "./pipeline_files.ts";
 export { type EditEffect, findEditEffects } from "./edit_effects.ts";
 export { recordChecker, targetFinder } from "./check_records.ts";
-export { findNewerFeature } from "./features.ts";
+export { findNewerFeature, requireFeatures } from "./features.ts";
 export { findMissingReference, hasReferences, type ReferenceAccess } from "./missing_reference.ts";
 export { identitiesOf } from "./identify_stages.ts";
 export { type OpenSource, openSource, type OpenStep, openStep } from "./open_step.ts";
@@ -34,7 +34,7 @@ export { MaskedColumns } from "./masked_columns.ts";
 export { findReplayHazard } from "./replay_hazard.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
 export { inCurrentSpelling, keepSpellings, toReplacement } from "./stored_spellings.ts";
-export { findSinkKey, keyOfSink, sinksOf, withCurrentNames } from "./sinks.ts";
+export { findSinkKey, keyOfSink, replacedBy, sinksOf, withCurrentNames } from "./sinks.ts";
 export { findStep, runsInPass, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";
 export {
@@ -54,10 +54,9 @@ export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";
 export { isReplica } from "./target_tables.ts";
 export { sourceOfChanges } from "./target_tables.ts";
 export { listKeyScopes } from "./key_scopes.ts";
-export {
-  bindJobValues,
-  describeJobTraits,
-  type JobTraits,
-  type JobValues,
-  usesPeriod,
-} from "./job_values.ts";
+export { describeJobTraits, type JobTraits } from "./job_traits.ts";
+export { bindJobValues, bindTrialValues, type JobValues, usesPeriod } from "./job_values.ts";
+export { toJobSpec } from "./job_spec.ts";
+export { findNodeNeeds, standardInputOf } from "./node_needs.ts";
+export { findReplaceConflict } from "./replace_conflicts.ts";
+export { validateJob } from "./validate_job.ts";

@@ -357,15 +357,15 @@ const INVALID_MANIFESTS: Readonly<
     'a.yaml:1: must be a map with apiVersion, kind, metadata and spec, got ["a"]',
   ]],
   "missing kind": ["\nmetadata: {}", [
-    "a.yaml:2: kind: is missing; must be one of Source, Transform, Sink, Pipeline",
+    "a.yaml:2: kind: is missing; must be one of Source, Transform, Sink, Pipeline, Job",
     "a.yaml:2: apiVersion: is missing; must be conveyor.etl/v1 or conveyor.router/v1",
   ]],
   "unknown kind": ["apiVersion: conveyor.etl/v1\nkind: Pipelines", [
-    'a.yaml:2: kind: must be one of Source, Transform, Sink, Pipeline, got "Pipelines"; did you mean Pipeline?',
+    'a.yaml:2: kind: must be one of Source, Transform, Sink, Pipeline, Job, got "Pipelines"; did you mean Pipeline?',
   ]],
   "unknown version": ["apiVersion: v2\nkind: Deployment", [
     'a.yaml:1: apiVersion: must be conveyor.etl/v1 or conveyor.router/v1, got "v2"',
-    'a.yaml:2: kind: must be one of Source, Transform, Sink, Pipeline, got "Deployment"',
+    'a.yaml:2: kind: must be one of Source, Transform, Sink, Pipeline, Job, got "Deployment"',
   ]],
   "several errors": [
     `apiVersion: conveyor.etl/v2

@@ -9,3 +9,4 @@ export { toManifestSchema } from "./json_schema.ts";
 export * from "./load.ts";
 export * from "./manifest_error.ts";
 export { keepStageIds } from "./keep_stage_ids.ts";
+export { DEFAULT_NAMESPACE } from "./pipeline_id.ts";

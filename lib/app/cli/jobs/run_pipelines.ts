@@ -6,13 +6,11 @@ import {
   dismissVanished,
   findChainConflict,
   findRejectsConflict,
-  findReplaceConflict,
   isStream,
   type JobOptions,
   type JobResult,
   type PipelineResult,
   runJob,
-  standardInputOf,
 } from "../../jobs/mod.ts";
 import { formatProblem, type JobInput, type Rejects } from "../../../loads/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
@@ -34,7 +32,13 @@ import { checkRewritable, RejectsFile, type RejectStore } from "./rejects_file.t
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output/output.ts";
 import { parseTimeFlag } from "../parse_time_flag.ts";
-import { findStep, readsQueue, sinksOf } from "../../../engine/catalog/mod.ts";
+import {
+  findReplaceConflict,
+  findStep,
+  readsQueue,
+  sinksOf,
+  standardInputOf,
+} from "../../../engine/catalog/mod.ts";
 
 const DEFAULT_TIMEOUT = "1m";
 const DEFAULT_REJECTS = "rejects.jsonl";
