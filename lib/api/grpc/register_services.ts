@@ -11,6 +11,9 @@ import { addMembers, type RemoveNode } from "./cluster/members.ts";
 import { addClusterStatus } from "./cluster/cluster_status.ts";
 import { addListProblems } from "./cluster/problems.ts";
 import { addGetMetrics } from "./cluster/metrics.ts";
+import { addJobActions } from "./jobs/job_actions.ts";
+import { addJobQueries } from "./jobs/job_queries.ts";
+import { addPutJob } from "./jobs/put_job.ts";
 import { addHistory, type HistoryAccess } from "./pipelines/history.ts";
 import { addCutover } from "./cutover.ts";
 import { addPipelineAdmin } from "./pipelines/pipeline_admin.ts";
@@ -76,6 +79,9 @@ export function registerServices(
   if (deadRecords !== undefined && taps !== undefined) {
     addCutover(methods, { admin: protos.admin, context, deadRecords, taps });
   }
+  addPutJob(methods, protos.jobs, context);
+  addJobQueries(methods, protos.jobs, context);
+  addJobActions(methods, protos.jobs, context);
   addGetMetrics(methods, protos.admin, dependencies.metrics);
   addSourceRouter(methods, protos.source, context, intake);
   addSidecarCoordinator(methods, protos.sidecars, context, sidecarHeartbeatIntervalMs);
@@ -105,6 +111,7 @@ export function registerServices(
     protos.sidecars,
     protos.access,
     protos.backup,
+    protos.jobs,
   ];
   // Some Kubernetes probes ask for the status of the health service itself.
   const health = new HealthService(serviceName(healthDefinition), services.map(serviceName));

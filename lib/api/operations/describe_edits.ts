@@ -1,8 +1,13 @@
-/** The difference between two versions of a pipeline, in the words of their manifests. */
+/** The difference between two versions of a pipeline or job, in the words of their manifests. */
 import { isDeepStrictEqual } from "node:util";
 import { isMap } from "../../base/mod.ts";
 import type { PipelineConfig__Output } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
+import type { JobConfig__Output } from "../../../proto/gen/conveyor_etl/job/JobConfig.ts";
+import type { JobSettings } from "../../model/job/mod.ts";
+import { fromWireSettings } from "../grpc/jobs/job_settings.ts";
+import { required } from "../table/mod.ts";
 import { type ManifestStep, wordsOf } from "./format_manifest.ts";
+import { toJobOptions } from "./job_options.ts";
 
 const MAX_SHOWN = 200;
 
@@ -34,6 +39,18 @@ export function describeEdits(
   ];
   // The gRPC interface has fields that no manifest can set.
   return edits.length > 0 ? edits : compare("", before, after);
+}
+
+export function describeJobEdits(
+  before: JobConfig__Output,
+  pipeline: PipelineConfig__Output,
+  settings: JobSettings,
+): string[] {
+  const optionsOf = (it: JobSettings): unknown => toJobOptions(pipeline.id, it, true);
+  return [
+    ...describeEdits(required(before.pipeline), pipeline),
+    ...compare("", optionsOf(fromWireSettings(before.settings)), optionsOf(settings)),
+  ];
 }
 
 function compare(path: string, before: unknown, after: unknown): string[] {

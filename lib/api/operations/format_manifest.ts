@@ -1,4 +1,4 @@
-/** Writes the manifest of a stored pipeline, so that it can be edited and applied again. */
+/** Writes the manifest of a stored pipeline or job, so that it can be edited and applied again. */
 import { isDeepStrictEqual } from "node:util";
 import { tryParseJson } from "../../base/mod.ts";
 import { parseStageOptions } from "../grpc/pipelines/stage_options.ts";
@@ -8,6 +8,9 @@ import { findStep, keepSpellings, MANIFEST_STEPS } from "../../engine/catalog/mo
 import type { DeadLetter__Output } from "../../../proto/gen/conveyor_etl/router/DeadLetter.ts";
 import type { PipelineConfig__Output } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import type { Stage__Output } from "../../../proto/gen/conveyor_etl/router/Stage.ts";
+import type { JobConfig__Output } from "../../../proto/gen/conveyor_etl/job/JobConfig.ts";
+import { fromWireSettings } from "../grpc/jobs/job_settings.ts";
+import { toJobOptions } from "./job_options.ts";
 import { formatYaml } from "./format_yaml.ts";
 import { loadManifests } from "../../model/manifest/mod.ts";
 import { parsePipelineConfig } from "../grpc/pipelines/requests.ts";
@@ -26,14 +29,33 @@ const API_VERSION = "conveyor.etl/v1";
 
 /** Undefined if no manifest says exactly the same: the gRPC interface can express more. */
 export function formatManifest(config: PipelineConfig__Output): string | undefined {
-  const content = documentsOf(config)
-    .map((document) => formatYaml(withoutUndefined(document)))
-    .join("---\n");
-  const { pipelines: [compiled], errors } = loadManifests(
+  return formatDocuments(config, documentsOf(config));
+}
+
+/** As `formatManifest`. */
+export function formatJobManifest({ pipeline, settings }: JobConfig__Output): string | undefined {
+  if (pipeline === null) return undefined;
+  const [first, ...steps] = documentsOf(pipeline);
+  const { schedule, after, ...others } = toJobOptions(
+    pipeline.id,
+    fromWireSettings(settings),
+    false,
+  );
+  const spec = { schedule, after, ...first?.spec as Value, ...others };
+  return formatDocuments(pipeline, [{ ...first, kind: "Job", spec }, ...steps]);
+}
+
+function formatDocuments(
+  config: PipelineConfig__Output,
+  documents: readonly Value[],
+): string | undefined {
+  const content = documents.map((document) => formatYaml(withoutUndefined(document))).join("---\n");
+  const { pipelines, jobs, errors } = loadManifests(
     [{ name: config.id, content }],
     MANIFEST_STEPS,
     [],
   );
+  const compiled = pipelines[0] ?? jobs[0];
   if (compiled === undefined || errors.length > 0) return undefined;
   // A node of 0.8.0 shows the spelling that it has stored.
   const spec = keepSpellings(compiled.spec, parsePipelineConfig(config));

@@ -10,13 +10,14 @@ import {
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { MANIFEST_STEPS } from "../../engine/catalog/mod.ts";
 
-/** Compiles the pipelines in manifests, which can refer to steps of `served` pipelines. */
+/** Compiles the pipelines and jobs in manifests, which can refer to steps of `served` pipelines. */
 export async function loadPipelines(
   files: readonly ManifestFile[],
   served: readonly PipelineSpec[] = [],
 ): Promise<Manifests> {
   const manifests = loadManifests(files, MANIFEST_STEPS, served);
-  const sizeErrors = (await Promise.all(manifests.pipelines.map(checkSize))).flat();
+  const all = [...manifests.pipelines, ...manifests.jobs];
+  const sizeErrors = (await Promise.all(all.map(checkSize))).flat();
   return { ...manifests, errors: [...manifests.errors, ...sizeErrors] };
 }
 

@@ -13,3 +13,9 @@ export function formatTime(time: Timestamp__Output | null | undefined): string {
 export function formatCount(count: number | string, noun: string): string {
   return `${count} ${noun}${Number(count) === 1 ? "" : "s"}`;
 }
+
+/** Returns a field of a response that a node always sets, although protobuf cannot declare that. */
+export function required<Message>(field: Message | null): Message {
+  if (field === null) throw new Error("the response of the node lacks a field");
+  return field;
+}

@@ -7,7 +7,21 @@
  */
 export { checkpointNotFound, isUnderName } from "./checkpoints.ts";
 export * as fields from "./fields.ts";
-export { formatCount, formatTime } from "./format.ts";
+export { formatCount, formatTime, required } from "./format.ts";
+export { JOB_ACTIONS } from "./job_actions.ts";
+export {
+  formatNextSlot,
+  formatRunDuration,
+  formatRunStatus,
+  formatSchedule,
+} from "./job_columns.ts";
+export {
+  type JobData,
+  type PeriodData,
+  type RunData,
+  toJobData,
+  toRunData,
+} from "./job_schemas.ts";
 export type { ActionCommand, AnyOperation, ListCommand } from "./operation.ts";
 export { type DeclaredOperation, OPERATIONS } from "./operations.ts";
 export {

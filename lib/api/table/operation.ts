@@ -45,6 +45,8 @@ type Row<Method, Route, Input extends z.ZodObject, Output extends z.ZodType> = {
   readonly summary: string;
   readonly permission: Permission<Messages<Method>["received"]>;
   readonly route: Route;
+  /** Whether `GET /api/events` can watch the route. That is the default for a list. */
+  readonly isWatchable?: boolean;
   /** Functions, since only the HTTP API needs the schemas. */
   readonly input: () => Input;
   readonly output: () => Output;
@@ -80,6 +82,7 @@ export type AnyOperation = {
   readonly summary: string;
   readonly permission: Permission;
   readonly route: string;
+  readonly isWatchable?: boolean;
   readonly input: () => z.ZodObject;
   readonly output: () => z.ZodType;
   readonly run: (input: never, call: (request: object) => Promise<never>) => Promise<unknown>;

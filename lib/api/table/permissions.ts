@@ -140,6 +140,17 @@ const ADMIN: Permissions<"admin"> = {
   TransferLeadership: administer(({ node_id }) => [node_id]),
 };
 
+const JOBS: Permissions<"jobs"> = {
+  PutJob: {
+    // A job keeps those of its `after` from being deleted, and shows their results.
+    ...operate(({ config }) => [
+      config?.pipeline?.id ?? "",
+      ...config?.settings?.after.map(({ job_id }) => job_id) ?? [],
+    ]),
+    isAudited: ({ validate_only }) => !validate_only,
+  },
+};
+
 const BACKUPS: Permissions<"backup"> = {
   CreateSnapshot: administer(),
   StreamSnapshot: administer(({ snapshot_id }) => [snapshot_id]),
@@ -163,6 +174,7 @@ export const PERMISSIONS = {
   source: SOURCES,
   sidecars: SIDECARS,
   admin: ADMIN,
+  jobs: JOBS,
   backup: BACKUPS,
   access: ACCESS,
 } as const;
@@ -179,6 +191,7 @@ export const METHOD_PERMISSIONS = {
   "conveyor_etl.source.SourceRouter": permissionsOf("source"),
   "conveyor_etl.sidecar.SidecarCoordinator": permissionsOf("sidecars"),
   "conveyor_etl.router.RouterAdmin": permissionsOf("admin"),
+  "conveyor_etl.job.JobService": permissionsOf("jobs"),
   "conveyor_etl.backup.BackupService": permissionsOf("backup"),
   "conveyor_etl.access.AccessControl": permissionsOf("access"),
   "grpc.health.v1.Health": { Check: PUBLIC, Watch: PUBLIC, List: PUBLIC },

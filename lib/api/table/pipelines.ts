@@ -93,7 +93,8 @@ export const PIPELINE_OPERATIONS = [
       arguments: { id: "PIPELINE" },
       description:
         "Accepts the losses of a pipeline that `get problems` lists, such as input that vanished before it was read, " +
-        "and records of built-in sources that were lost with a node. Nothing is read again.",
+        "and records of built-in sources that were lost with a node. Nothing is read again. " +
+        "With the name of a job, it accepts a run with the status incorrect.",
       examples: [["Accept the losses of the pipeline orders", "dismiss orders"]],
       text: ({ notices, lost_partitions: lost }) => {
         const partitions = lost > 0 ? ` and ${formatCount(lost, "lost partition")}` : "";

@@ -1,6 +1,7 @@
 import type { AccessControlDefinition } from "../../../proto/gen/conveyor_etl/access/AccessControl.ts";
 import type { BackupServiceDefinition } from "../../../proto/gen/conveyor_etl/backup/BackupService.ts";
 import type { CheckpointServiceDefinition } from "../../../proto/gen/conveyor_etl/checkpoint/CheckpointService.ts";
+import type { JobServiceDefinition } from "../../../proto/gen/conveyor_etl/job/JobService.ts";
 import type { ServiceRegistryDefinition } from "../../../proto/gen/conveyor_etl/registry/ServiceRegistry.ts";
 import type { SourceRouterDefinition } from "../../../proto/gen/conveyor_etl/source/SourceRouter.ts";
 import type { SidecarCoordinatorDefinition } from "../../../proto/gen/conveyor_etl/sidecar/SidecarCoordinator.ts";
@@ -15,4 +16,5 @@ export type Services = {
   readonly sidecars: SidecarCoordinatorDefinition;
   readonly access: AccessControlDefinition;
   readonly backup: BackupServiceDefinition;
+  readonly jobs: JobServiceDefinition;
 };

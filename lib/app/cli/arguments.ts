@@ -93,13 +93,13 @@ function splitOffProgram(
 }
 
 /**
- * Accepts `get pipeline` for `get pipelines`, and `describe orders` for `describe pipeline orders`, as
- * there is nothing else to describe.
+ * Accepts `get pipeline` for `get pipelines`, and `describe orders` for `describe pipeline orders`.
  */
 function normalize({ arguments: expected }: CliCommand, args: readonly string[]): string[] {
-  const [keyword, ...others] = expected[0]?.choices ?? [];
-  const isOmitted = keyword !== undefined && others.length === 0 &&
-    args.length === expected.length - 1 && !isSameWord(keyword, args[0]);
+  const { choices = [], defaultChoice } = expected[0] ?? {};
+  const keyword = choices.length === 1 ? choices[0] : defaultChoice;
+  const isOmitted = keyword !== undefined && args.length === expected.length - 1 &&
+    !choices.some((choice) => isSameWord(choice, args[0]));
   return (isOmitted ? [keyword, ...args] : args).map((arg, i) =>
     expected[i]?.choices?.find((choice) => isSameWord(choice, arg)) ?? arg
   );

@@ -19,6 +19,8 @@ export type Argument = {
   /** Accepts any number of values. Only for the last argument. */
   readonly isRepeated?: boolean;
   readonly choices?: readonly string[];
+  /** One of `choices`, which applies if the argument is left out. Only for the first argument. */
+  readonly defaultChoice?: string;
   /** The argument is a program with its own flags, and so follows `--`. */
   readonly isProgram?: boolean;
   /** The argument can be a pattern of files, which a shell expands unless it is quoted. */
@@ -84,6 +86,13 @@ export const SHELLS = ["bash", "zsh", "fish"] as const;
 
 /** The arguments `pipeline ID`. */
 export const PIPELINE: Argument = { name: "pipeline", isRequired: true, choices: ["pipeline"] };
+/** As `PIPELINE`, for a command that also takes `job ID`. */
+export const PIPELINE_OR_JOB: Argument = {
+  name: "KIND",
+  isRequired: true,
+  choices: ["pipeline", "job"],
+  defaultChoice: "pipeline",
+};
 export const ID: Argument = { name: "ID", isRequired: true };
 
 /** All flags of a command. */

@@ -12,3 +12,15 @@ export class UsageError extends Error {
 export class CommandError extends Error {
   override readonly name = "CommandError";
 }
+
+/** From the best to the worst. Any other code is that of a signal. */
+const ENDINGS: readonly number[] = [EXIT.ok, EXIT.deadLetters, EXIT.problems, EXIT.failure];
+
+/** Returns the worse of two exit codes of jobs. */
+export function worseOf(a: number, b: number): number {
+  return ENDINGS.indexOf(a) > ENDINGS.indexOf(b) ? a : b;
+}
+
+export function isInterrupted(exitCode: number): boolean {
+  return !ENDINGS.includes(exitCode);
+}

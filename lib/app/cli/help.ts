@@ -69,7 +69,7 @@ function formatCommandGroups(): string {
   const summaries = new Map<string, string>([
     ["run", "Run a node (default)"],
     ["quickstart", "Run a node with an example pipeline in ./quickstart; takes the flags of run"],
-    ...COMMANDS.map(({ name, summary }) => [name, summary] as const),
+    ...COMMANDS.map(({ name, summary }) => [name === "run" ? "run job" : name, summary] as const),
   ]);
   const width = Math.max(...summaries.keys().map((name) => name.length));
   return Object.entries(COMMAND_GROUPS).map(([task, names]) => {

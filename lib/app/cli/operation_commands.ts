@@ -1,20 +1,32 @@
 /** The commands that follow from the table of operations. */
 import { type AnyOperation, OPERATIONS } from "../../api/table/mod.ts";
-import type { CliCommand } from "./command.ts";
+import { type CliCommand, PIPELINE_OR_JOB } from "./command.ts";
 
 /** Commands with an entry in `COMMANDS`, to which a row adds a keyword. */
 const SHARED: readonly string[] = ["get", "delete"];
 
+/** Replace the summaries of the rows, for the commands that have one for pipelines and one for jobs. */
+const SUMMARIES: Readonly<Record<string, string>> = {
+  pause: "Pause the delivery of a pipeline or of one stage, or the schedule of a job",
+  resume: "Resume a paused pipeline, stage or job",
+};
+
 export const OPERATION_COMMANDS: readonly CliCommand[] = OPERATIONS.flatMap((row) => {
   const { summary, command } = row;
   if (command?.kind !== "action" || SHARED.includes(command.words[0])) return [];
-  const { words: [name, keyword], description, examples } = command;
+  const { words: [name, keyword] } = command;
+  const subcommands = subcommandsOf(name);
+  if (subcommands[0] !== command) return [];
+  const description = subcommands.flatMap((it) => it.description ?? []).join("\n\n");
+  const ownKeyword = keyword === undefined
+    ? []
+    : [{ name: keyword, isRequired: true, choices: [keyword] }];
   return {
     name,
-    summary,
-    ...(description !== undefined && { description }),
+    summary: SUMMARIES[name] ?? summary,
+    ...(description !== "" && { description }),
     arguments: [
-      ...(keyword === undefined ? [] : [{ name: keyword, isRequired: true, choices: [keyword] }]),
+      ...(subcommands.length > 1 ? [PIPELINE_OR_JOB] : ownKeyword),
       ...Object.values(command.arguments).map((name = "") => ({ name, isRequired: true })),
     ],
     flags: [
@@ -22,10 +34,13 @@ export const OPERATION_COMMANDS: readonly CliCommand[] = OPERATIONS.flatMap((row
       "output",
       "server",
     ],
-    examples,
+    examples: examplesOf(name),
     load: async () => {
       const { runDeclared } = await import("./commands/operation.ts");
-      return { run: (invocation, io) => runDeclared(row, invocation, io) };
+      return {
+        run: (invocation, io) =>
+          runDeclared(findOperation(name, invocation.args[0] ?? "") ?? row, invocation, io),
+      };
     },
   };
 });

@@ -3,6 +3,7 @@ import { hideInArgument } from "../../base/mod.ts";
 import type { CliCommand } from "./command.ts";
 import { commandLine } from "./command_line.ts";
 import { COMMANDS, findCommand, HELP } from "./command_table.ts";
+import { RUN_JOB } from "./declarations/run_job_command.ts";
 import { COMMAND_FLAGS } from "./flags.ts";
 
 /** What the program does, by its first argument. */
@@ -24,11 +25,17 @@ export function selectProgram(givenArgs: readonly string[]): Program {
   const [first, ...rest] = args;
   if (first !== undefined && HELP_FLAGS.includes(first)) return { kind: "help" };
   if (first === undefined || first.startsWith("-")) return { kind: "node", args };
+  if (first === "run" && isRunJob(rest)) return { kind: "command", command: RUN_JOB, args: rest };
   if (first === "run") return { kind: "node", args: rest };
   if (first === "quickstart") return { kind: "quickstart", args: rest };
   if (first === "help") return selectHelp(rest);
   const command = findCommand(first);
   return command === undefined ? unknown(first) : { kind: "command", command, args: rest };
+}
+
+function isRunJob(args: readonly string[]): boolean {
+  const [first] = withCommandFirst(args);
+  return first === "job" || first === "jobs";
 }
 
 /** `--server HOST:PORT get pipelines` is `get pipelines --server HOST:PORT`. */
@@ -57,6 +64,9 @@ function selectHelp(args: readonly string[]): Program {
     return { kind: "command", command: HELP, args };
   }
   if (name === undefined) return { kind: "help" };
+  if (name === "run" && word === "job") {
+    return { kind: "command", command: RUN_JOB, args: ["--help"] };
+  }
   if (name === "run" || name === "quickstart") return { kind: "node", args: ["--help"] };
   const command = findCommand(name);
   if (command === undefined) return { kind: "command", command: HELP, args };
@@ -64,7 +74,7 @@ function selectHelp(args: readonly string[]): Program {
 }
 
 function unknown(name: string): Program {
-  const names = ["run", "quickstart", ...COMMANDS.map((command) => command.name)];
+  const names = ["quickstart", ...COMMANDS.map((command) => command.name)];
   const suggestion = didYouMean(closestMatch(name, names));
   const message =
     `unknown command ${JSON.stringify(hideInArgument(name).slice(0, 80))}${suggestion}\n` +

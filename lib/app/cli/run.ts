@@ -1,4 +1,4 @@
-import { ConveyorError } from "../../base/mod.ts";
+import { ConveyorError, messageOf } from "../../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import type { CliCommand } from "./command.ts";
 import { readConnection } from "./connection.ts";
@@ -21,7 +21,15 @@ export async function runCommand(
     }
     const { run } = await command.load();
     if (!command.flags.includes("server")) return await run(invocation, io);
-    return await run(invocation, { ...io, connection: readConnection(invocation.flagValues, io) });
+    const connected = { ...io, connection: readConnection(invocation.flagValues, io) };
+    try {
+      return await run(invocation, connected);
+    } catch (error) {
+      const name = findUnknownPipeline(error, invocation.args);
+      if (name === undefined) throw error;
+      const { explainJobName } = await import("./runs/name_of_job.ts");
+      throw await explainJobName(name, command, invocation, connected) ?? error;
+    }
   } catch (thrown) {
     const error = explainSpecialFile(thrown);
     const isExpected = error instanceof UsageError || error instanceof CommandError ||
@@ -30,6 +38,12 @@ export async function runCommand(
     io.err(`${error.message.split("\n").map(escapeControlCharacters).join("\n")}\n`);
     return error instanceof UsageError ? EXIT.usage : EXIT.failure;
   }
+}
+
+/** Returns the argument that an error names as a pipeline that does not exist. */
+function findUnknownPipeline(error: unknown, args: readonly string[]): string | undefined {
+  const message = messageOf(error);
+  return args.find((arg) => message.includes(`pipeline ${JSON.stringify(arg)} not found`));
 }
 
 /** The runtime keeps most of /dev and /proc from the program. */

@@ -6,6 +6,7 @@ import {
   type Problem,
 } from "../../base/mod.ts";
 import {
+  type CompiledJob,
   type CompiledPipeline,
   formatManifestError,
   loadManifests,
@@ -24,6 +25,7 @@ import {
   validatePushPaths,
 } from "../../engine/catalog/mod.ts";
 import type { LogEnv } from "../../base/telemetry/mod.ts";
+import { applyJob } from "./apply_job.ts";
 import { type SettledFile, SettledFiles } from "./settled_files.ts";
 
 export type PipelineFilesOptions = LogEnv & {
@@ -39,12 +41,12 @@ const SHORT_POLL_INTERVAL_MS: Millis = 50;
 export class PipelineFiles {
   /** What was applied last, to notice changes. */
   #applied: string | undefined;
-  /** Files of the pipelines that were applied. */
+  /** Files of the pipelines and jobs that were applied. */
   #files: ReadonlyMap<string, string> = new Map();
   #lastError = "";
   /** Files that were unreadable, invalid or refused at their last change. */
   readonly #failedFiles = new Set<string>();
-  /** Why a pipeline can be applied only later. */
+  /** Why a pipeline or job can be applied only later. */
   #postponed: string | undefined;
   #cancelTimer = () => {};
   #isStopped = false;
@@ -109,7 +111,7 @@ export class PipelineFiles {
       return [];
     });
     const served = [...this.options.plane.localState.pipelines.values()].map(({ spec }) => spec);
-    const { pipelines, errors } = loadManifests(files, MANIFEST_STEPS, served);
+    const { pipelines, jobs, errors } = loadManifests(files, MANIFEST_STEPS, served);
     for (const error of errors) logger.error(`invalid manifest: ${formatManifestError(error)}`);
     for (const { file } of errors) this.#failedFiles.add(file);
     this.#postponed = undefined;
@@ -117,7 +119,8 @@ export class PipelineFiles {
     const last = pipelines.filter((pipeline) => this.#findPathConflict(pipeline) !== undefined);
     for (const pipeline of pipelines) if (!last.includes(pipeline)) await this.#apply(pipeline);
     for (const pipeline of last) await this.#apply(pipeline);
-    this.#warnOfMissing({ pipelines, errors }, found);
+    for (const job of jobs) await this.#applyJob(job);
+    this.#warnOfMissing({ pipelines: [...pipelines, ...jobs], errors }, found);
     if (this.#postponed !== undefined) {
       throw new ConveyorError("failed_precondition", this.#postponed);
     }
@@ -175,6 +178,23 @@ export class PipelineFiles {
     }
   }
 
+  async #applyJob(job: CompiledJob): Promise<void> {
+    const { plane, logger } = this.options;
+    const { spec: { id }, location: { file } } = job;
+    const outcome = await applyJob(plane, job);
+    switch (outcome.action) {
+      case "unchanged":
+        return;
+      case "postponed":
+        return void (this.#postponed ??= `${id}: ${outcome.reason}`);
+      case "refused":
+        this.#failedFiles.add(file);
+        return logger.error("job refused", { job: id, file, error: outcome.reason });
+      default:
+        logger.info(`job ${outcome.action}`, { job: id, file });
+    }
+  }
+
   #findPathConflict({ spec }: Pick<CompiledPipeline, "spec">): string | undefined {
     const owners = findPathOwners(spec, this.options.plane.localState.pipelines);
     return validatePushPaths(spec, owners)[0]?.message;
@@ -194,12 +214,15 @@ export class PipelineFiles {
     for (const { file } of errors) broken.add(file);
     const current = new Map(pipelines.map(({ spec, location }) => [spec.id, location.file]));
     for (const [pipeline, file] of this.#files) {
-      if (current.has(pipeline) || plane.localState.pipelines.get(pipeline) === undefined) continue;
+      const kind = plane.localState.jobs.get(pipeline) === undefined ? "pipeline" : "job";
+      const isStored = kind === "job" || plane.localState.pipelines.get(pipeline) !== undefined;
+      if (current.has(pipeline) || !isStored) continue;
       // A manifest with an error has been reported already.
       if (broken.has(file)) current.set(pipeline, file);
       else {
-        logger.warn("the manifest of a pipeline is gone; the pipeline stays until it is deleted", {
-          ...{ pipeline, file },
+        logger.warn(`the manifest of a ${kind} is gone; the ${kind} stays until it is deleted`, {
+          [kind]: pipeline,
+          file,
         });
       }
     }

@@ -7,6 +7,13 @@ export const CLI_LIMITS = {
   /** A stream fails if its node does not answer a ping in time. */
   pingIntervalMs: 3_000,
   pingTimeoutMs: 5_000,
+  /** `run job` asks for the status of its run at this interval. */
+  runPollMs: 250,
+  /** It says what a run waits for after this time, and gives up on a cluster after that one. */
+  quietWaitMs: 2_000,
+  runOutageMs: 300_000,
+  /** `status` leaves out the jobs after this time, since it must work without a majority. */
+  jobCountTimeoutMs: 1_000,
   /** `register` sends heartbeats at this interval. Its lease lasts three of them. */
   heartbeatIntervalMs: 3_000,
   /** Time for a node to answer one. The lease outlasts two nodes that hang. */

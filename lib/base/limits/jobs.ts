@@ -27,6 +27,11 @@ export const JOB_LIMITS = {
   deadLetterBytes: 32 * MIB,
   /** Compressed data directory of a job. A larger one stays on its node. */
   stateBytes: 64 * MIB,
+  /** Jobs or runs per page of a list: the default, and the limit. */
+  pageSize: 100,
+  maxPageSize: 1_000,
+  /** Runs whose status a list of jobs has for each. */
+  listedRuns: 100,
   /** A run that cannot start for this long is late. */
   startDelayMs: 5 * MINUTE_MS,
 } as const;

@@ -51,6 +51,8 @@ export type ProblemJson = {
   readonly code: string;
   readonly effect: Effect;
   readonly pipeline: string | null;
+  /** Set if `pipeline` is the id of a job. */
+  readonly is_of_job?: true | undefined;
   readonly stage: string | null;
   readonly node: number | null;
   readonly since: string | null;
@@ -77,6 +79,7 @@ export function toProblemJson(problem: Problem): ProblemJson {
     code,
     effect,
     pipeline: pipelineId ?? null,
+    ...problem.isOfJob && { is_of_job: true },
     stage: stageId ?? null,
     node: nodeId ?? null,
     since: since === undefined ? null : new Date(since).toISOString(),

@@ -36,6 +36,8 @@ export type BackupInfo = {
   readonly createdAt: Millis;
   readonly services: number;
   readonly pipelines: number;
+  /** Left out if there are none, as by the versions without jobs. */
+  readonly jobs?: number;
   /** Records that waited for delivery. They are not part of the backup, except for `recordsOf`. */
   readonly waitingRecords: number;
   /** Nodes that did not say how many records they have. */

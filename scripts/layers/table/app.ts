@@ -129,6 +129,7 @@ export const APP: Layers = {
         purpose: "Runs a job, and shows its progress and dead letters",
         folders: ["output", "records", "dead_letters"],
       },
+      runs: { purpose: "Follows and prints the runs of scheduled jobs", folders: ["output"] },
       copy: { purpose: "The manifest for the arguments of `copy`", folders: ["output"] },
       call: { purpose: "Methods and JSON messages of `call`", folders: [] },
       register: {
@@ -150,6 +151,7 @@ export const APP: Layers = {
           "resources",
           "dead_letters",
           "jobs",
+          "runs",
           "manual",
           "starters",
         ],

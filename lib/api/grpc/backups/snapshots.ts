@@ -104,6 +104,7 @@ export class Snapshots {
       term,
       services: state.services.size,
       pipelines: state.pipelines.size,
+      ...state.jobs.size > 0 && { jobs: state.jobs.size },
     }, select(state)], call.readOptions());
   }
 

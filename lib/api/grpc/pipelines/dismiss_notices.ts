@@ -15,7 +15,7 @@ import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
 
-/** RouterAdmin.DismissNotices. */
+/** RouterAdmin.DismissNotices. For a job, `up_to` is the number of a run. */
 export function addDismissNotices(
   methods: MethodRegistrar,
   { DismissNotices }: RouterAdminDefinition,
@@ -26,11 +26,17 @@ export function addDismissNotices(
     const pipelineId = requireId("pipeline_id", request.pipeline_id);
     const found = await plane.read((state) => {
       const pipeline = state.pipelines.get(pipelineId);
-      return pipeline &&
-        { notices: getNotices(state, pipelineId), lost: findLost(state, pipeline) };
+      if (pipeline === undefined) return state.jobs.get(pipelineId);
+      return { notices: getNotices(state, pipelineId), lost: findLost(state, pipeline) };
     }, { consistency: "linearizable", signal: call.signal });
     if (found === undefined) {
       throw new ConveyorError("not_found", `pipeline ${JSON.stringify(pipelineId)} not found`);
+    }
+    if ("spec" in found) {
+      const number = found.loss?.number;
+      if (number === undefined || number > Number(request.up_to ?? Infinity)) return {};
+      await plane.propose({ type: "dismiss_job_loss", jobId: pipelineId, upTo: number }, call);
+      return { notices: 1 };
     }
     const { notices: { lastNumber, count, repeats }, lost } = found;
     const upTo = Math.min(lastNumber, Number(request.up_to ?? Infinity));

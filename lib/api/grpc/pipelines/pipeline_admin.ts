@@ -1,5 +1,4 @@
 import { ConveyorError, invalidArgument, type NodeId } from "../../../base/mod.ts";
-import { sleep } from "../../../base/wait.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import {
   checkPipelineCommand,
@@ -12,11 +11,11 @@ import {
   type StoreCommand,
 } from "../../../cluster/state/mod.ts";
 import {
-  findNewerFeature,
   findPathOwners,
   hasPushPath,
   inCurrentSpelling,
   keepSpellings,
+  requireFeatures,
   validateForNodes,
   validateNode,
   validatePushPaths,
@@ -31,6 +30,7 @@ import { encodeResponse } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
+import { awaitFeatures } from "./await_features.ts";
 import { deletePipeline, type OffsetDeletion } from "./delete_pipeline.ts";
 import { addDismissNotices } from "./dismiss_notices.ts";
 import { getHosting, type Hosting } from "./hosting.ts";
@@ -181,7 +181,7 @@ function addQueries(
   });
 }
 
-function toShownConfig(spec: PipelineSpec): ReturnType<typeof toPipelineConfig> {
+export function toShownConfig(spec: PipelineSpec): ReturnType<typeof toPipelineConfig> {
   return toPipelineConfig(inCurrentSpelling(withoutPasswords(spec)));
 }
 
@@ -217,10 +217,11 @@ export async function storePipeline(
  * if it has the push path of another pipeline. Throws `failed_precondition` if older nodes would misread it.
  */
 async function checkInCluster(
-  { plane, timers }: HandlerContext,
+  context: HandlerContext,
   spec: PipelineSpec,
   { signal }: Call,
 ): Promise<void> {
+  const { plane } = context;
   const { members } = await plane.status();
   const errors = validateNode(spec, members);
   errors.push(...validateForNodes(spec));
@@ -230,16 +231,9 @@ async function checkInCluster(
     errors.push(...await plane.read(validate, { consistency: "linearizable", signal }));
   }
   if (errors.length > 0) throw invalidArgument(errors);
-  for (let waitedMs = 0; members.length > 1; waitedMs += FEATURE_POLL_MS) {
-    const newer = findNewerFeature(spec, plane.localState.featureVersion);
-    if (newer === undefined) return;
-    if (waitedMs >= FEATURE_WAIT_MS) throw new ConveyorError("failed_precondition", newer);
-    await sleep(timers, FEATURE_POLL_MS, signal);
-  }
+  if (members.length < 2) return;
+  await awaitFeatures(context, (version) => requireFeatures(spec, version), signal);
 }
-
-/** A new cluster raises its feature version a moment after its first election. */
-const [FEATURE_WAIT_MS, FEATURE_POLL_MS] = [2_500, 50];
 
 /** Returns the version that `command` would result in. Throws the error with which it would fail. */
 async function validateOnly(

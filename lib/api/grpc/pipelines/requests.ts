@@ -109,7 +109,8 @@ export function parsePipelineConfig(config: PipelineConfig__Output): PipelineSpe
   return errors.list.length === 0 ? spec : undefined;
 }
 
-function parseValidSpec(
+/** Also throws the errors that `errors` has already. */
+export function parseValidSpec(
   errors: RequestErrors,
   config: PipelineConfig__Output | null,
   requestBytes: number,

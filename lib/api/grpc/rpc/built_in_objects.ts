@@ -9,14 +9,14 @@ export function mayBeBuiltInSource(sourceId: string): boolean {
   return sourceId.includes("/");
 }
 
-/** Whether the object is a pipeline with built-in steps, or a built-in source. */
+/** Whether the object is a job, a pipeline with built-in steps, or a built-in source. */
 export function isBuiltInObject(
-  { pipelines }: ReplicatedState,
+  { jobs, pipelines }: ReplicatedState,
   { pipelineId, sourceId = "" }: ChangedObject,
 ): boolean {
   if (pipelineId !== undefined) {
     const spec = pipelines.get(pipelineId)?.spec;
-    return spec !== undefined && usesNodeRights(spec);
+    return spec === undefined ? jobs.get(pipelineId) !== undefined : usesNodeRights(spec);
   }
   return [...sourceId.matchAll(/\//g)].some(({ index }) =>
     pipelines.get(sourceId.slice(0, index))?.spec.stages.some(({ builtin, selector }) =>

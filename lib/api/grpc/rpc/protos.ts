@@ -5,6 +5,7 @@ import { PROTO_DIR } from "../../../base/mod.ts";
 import type { ProtoGrpcType as AccessProto } from "../../../../proto/gen/access.ts";
 import type { ProtoGrpcType as BackupProto } from "../../../../proto/gen/backup.ts";
 import type { ProtoGrpcType as CheckpointProto } from "../../../../proto/gen/checkpoint.ts";
+import type { ProtoGrpcType as JobProto } from "../../../../proto/gen/job.ts";
 import type { ProtoGrpcType as RegistryProto } from "../../../../proto/gen/registry.ts";
 import type { ProtoGrpcType as RouterProto } from "../../../../proto/gen/router.ts";
 import type { ProtoGrpcType as SourceProto } from "../../../../proto/gen/source.ts";
@@ -20,6 +21,7 @@ const FILES = {
   sidecars: "sidecar.proto",
   access: "access.proto",
   backup: "backup.proto",
+  jobs: "job.proto",
 } as const satisfies Record<keyof Services, string>;
 
 export const PROTO_FILES: readonly string[] = Object.values(FILES);
@@ -44,6 +46,7 @@ type Packages = (
   & SidecarProto
   & AccessProto
   & BackupProto
+  & JobProto
 )["conveyor_etl"];
 
 /** What has been loaded with each file. */
@@ -71,6 +74,9 @@ const PROTOS: Protos = {
   },
   get backup() {
     return packagesOf(FILES.backup).backup.BackupService.service;
+  },
+  get jobs() {
+    return packagesOf(FILES.jobs).job.JobService.service;
   },
 };
 

@@ -1,5 +1,6 @@
 /** Errors and warnings can quote a record. These functions hide them from a client that may see no payload. */
 import { type Problem, withoutRecordData } from "../../../base/mod.ts";
+import type { RunReport } from "../../../cluster/state/mod.ts";
 import type { StageProgress } from "../../../engine/mod.ts";
 import type {
   DeadRecord,
@@ -28,6 +29,18 @@ export function showProgress(progress: StageProgress, reader: Reader): StageProg
     lastError: lastError && showText(lastError, reader),
     blockedBy: blockedBy && showText(blockedBy, reader),
     warnings: warnings?.map((text) => showText(text, reader)),
+  };
+}
+
+/** In place of the error of a run, the client gets the same text as an alert. */
+export function showReport(report: RunReport, reader: Reader): RunReport {
+  if (reader.seesRecords) return report;
+  const { error, cause, log, tables } = report;
+  return {
+    ...report,
+    error: error && (cause || HIDDEN_TEXT),
+    log: showText(log, reader),
+    tables: tables.map((table) => ({ ...table, cursor: showText(table.cursor, reader) })),
   };
 }
 

@@ -49,4 +49,6 @@ export type Group = z.output<typeof services.group>;
 export type PartitionOffset = z.output<typeof services.partitionOffset>;
 export type Checkpoint = Output<"GET /api/checkpoints">["checkpoints"][number];
 export type Watermark = Output<"GET /api/watermarks">["watermarks"][number];
+export type Job = Output<"GET /api/jobs/{id}">;
+export type Run = Output<"GET /api/runs">["runs"][number];
 export type Problem = PipelineSummary["problems"][number];

@@ -13,14 +13,15 @@ export const OPERATION_ROUTES = Object.fromEntries(
   OPERATIONS.map((row) => [row.route, toRoute(row)]),
 ) as OperationRoutes;
 
-function toRoute({ summary, permission, input, output, command }: AnyOperation): Route {
+function toRoute(row: AnyOperation): Route {
+  const { summary, permission, input, output, command } = row;
   const args = command?.kind === "action" ? Object.values(command.arguments) : [];
   return {
     summary,
     roles: permission.roles,
     input: input(),
     output: output(),
-    isWatchable: command?.kind === "list",
+    isWatchable: row.isWatchable ?? command?.kind === "list",
     ...(command && { command: () => [...command.words, ...args].join(" ") }),
   };
 }

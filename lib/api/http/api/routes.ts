@@ -106,9 +106,7 @@ export const ROUTES = {
     summary: "Get a pipeline as a manifest that can be edited and applied",
     roles: admin.GetPipeline.roles,
     input: pipelineId,
-    output: z.object({
-      manifest: z.string().nullable().describe("YAML; null if no manifest can express it"),
-    }),
+    output: manifests.storedManifest,
   },
   "DELETE /api/pipelines/{id}": {
     summary: "Delete a pipeline",
@@ -194,6 +192,12 @@ export const ROUTES = {
     }),
     command: COMMANDS.peekPipeline,
   },
+  "GET /api/jobs/{id}/manifest": {
+    summary: "Get a job as a manifest that can be edited and applied",
+    roles: READERS,
+    input: pipelineId,
+    output: manifests.storedManifest.extend({ version: z.int().describe("Of this manifest") }),
+  },
   "GET /api/manifests/schema": {
     summary: "Get the JSON Schema of manifests",
     roles: admin.GetPipeline.roles,
@@ -214,11 +218,11 @@ export const ROUTES = {
     command: COMMANDS.validateManifest,
   },
   "POST /api/manifests/apply": {
-    summary: "Create or update the pipelines of manifests",
+    summary: "Create or update the pipelines and jobs of manifests",
     roles: admin.UpdatePipeline.roles,
     input: manifests.manifest.extend({
       versions: z.record(z.string(), z.int()).optional()
-        .describe("Fail for a pipeline that has another version by now; 0 for a new one"),
+        .describe("Fail for a pipeline or job that has another version by now; 0 for a new one"),
     }),
     output: manifests.manifestResult,
     command: COMMANDS.applyManifest,

@@ -41,7 +41,7 @@ const RUN_FLAGS = FLAGS.map(({ name }) => `--${name}`);
 const FUNCTION_NAME = `_${PROGRAM.replaceAll("-", "_")}`;
 
 function listNames(table: Commands): string[] {
-  return ["run", "quickstart", ...table.map(({ name }) => name)];
+  return ["quickstart", ...table.map(({ name }) => name)];
 }
 
 /** The declaration of `help` has no choices, since every start loads it. */
@@ -49,6 +49,10 @@ function withHelpTopics(table: Commands): Commands {
   const choices = [...listNames(table), ...listTopics().map(({ name }) => name)];
   const topic: Argument = { name: "TOPIC", isRequired: false, choices };
   return table.map((it) => it.name === "help" ? { ...it, arguments: [topic] } : it);
+}
+
+function summaryOf({ name, summary }: CliCommand): string {
+  return name === "run" ? "Run a node, or a job" : summary;
 }
 
 function commandFlags(command: CliCommand): CommandFlag[] {
@@ -78,6 +82,7 @@ function bashScript(table: Commands): string {
   const commandWords = table.map((command) => {
     const choices = choicesOf(command.arguments[0]);
     const flags = commandFlags(command).map(({ name }) => `--${name}`);
+    if (command.name === "run") flags.push(...RUN_FLAGS);
     return `    ${command.name}) words="${[...choices, ...flags].join(" ")}" ;;`;
   });
   return `# bash completion for ${PROGRAM}
@@ -103,10 +108,7 @@ complete -o default -F ${FUNCTION_NAME} ${PROGRAM}
 
 function zshScript(table: Commands): string {
   const quoted = (text: string) => text.replaceAll("'", "'\\''").replaceAll(/[[\]:]/g, "\\$&");
-  const commands = [
-    "'run:Run a node'",
-    ...table.map(({ name, summary }) => `'${name}:${quoted(summary)}'`),
-  ];
+  const commands = table.map((it) => `'${it.name}:${quoted(summaryOf(it))}'`);
   const flagSpecs = (one: CommandFlag) => {
     const action = one.value === undefined
       ? ""
@@ -119,6 +121,7 @@ function zshScript(table: Commands): string {
       const position = argument.isRepeated ? "*" : String(i + 1);
       return `'${position}:${argument.name}:(${choicesOf(argument).join(" ")})'`;
     });
+    if (command.name === "run") words.push(...RUN_FLAGS.map((flag) => `'${flag}'`));
     return `    ${command.name}) _arguments ${
       [...words, ...commandFlags(command).flatMap(flagSpecs)].join(" ")
     } ;;`;
@@ -152,8 +155,7 @@ function fishScript(table: Commands): string {
   const quoted = (text: string) => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
   const onFirstArgument = `complete -c ${PROGRAM} -n __fish_use_subcommand`;
   const commands = [
-    `${onFirstArgument} -f -a run -d ${quoted("Run a node")}`,
-    ...table.map(({ name, summary }) => `${onFirstArgument} -f -a ${name} -d ${quoted(summary)}`),
+    ...table.map((it) => `${onFirstArgument} -f -a ${it.name} -d ${quoted(summaryOf(it))}`),
     ...FLAGS.map(({ name, short, value, help }) => {
       const shortOption = short === undefined ? "" : ` -s ${short}`;
       return `${onFirstArgument} -l ${name}${shortOption}${value === undefined ? "" : " -r"} -d ${

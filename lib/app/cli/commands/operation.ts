@@ -2,7 +2,7 @@ import { runOperation } from "../../../api/operations/run_operation.ts";
 import type { ActionCommand, AnyOperation, ListCommand } from "../../../api/table/mod.ts";
 import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
-import { EXIT } from "../errors.ts";
+import { EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
 import { printResult } from "../output/output.ts";
 import { formatTable } from "../output/table.ts";
@@ -20,6 +20,10 @@ export async function runDeclared(
 ): Promise<number> {
   const { command } = row;
   if (command === undefined) throw new Error(`${row.method} has no command`);
+  const hasStage = command.kind === "action" && command.flags !== undefined;
+  if (invocation.flagValues.has("stage") && !hasStage) {
+    throw new UsageError("--stage: is only for pipelines");
+  }
   const args = invocation.args.slice(command.words.length - 1);
   const { data, text } = await withClient(invocation.servers, io, (client) => {
     const run: Run = (input) => runOperation(row, input, client);

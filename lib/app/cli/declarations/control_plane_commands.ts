@@ -27,7 +27,8 @@ ${formatColumns(Object.entries(DESCRIPTIONS))}
 
 What NAME matches:
   pipelines, sidecars, groups  the id
-  problems                     the id of a pipeline, or a code
+  jobs, runs                   the id of a job
+  problems                     the id of a pipeline or a job, or a code
   services                     the id or the name
   offsets                      the id of a source, a pipeline or a consumer group
   checkpoints                  the id of a service or a pipeline
@@ -43,6 +44,7 @@ groups and offsets also list the offsets of consumer groups.`,
   flagHelp: { watch: "Print each change of services or sidecars; resumes on the next --server" },
   examples: [
     ["List all pipelines", "get pipelines"],
+    ["Show the history of a job", "get runs payments"],
     ["Show what is wrong", "get problems"],
     ["List the instances of a service", "get services mask"],
     ["Follow them, on any of three nodes", "get services mask --watch -s a:50051,b:50051,c:50051"],

@@ -44,7 +44,7 @@ export const FIRST_COMMANDS: readonly CliCommand[] = [
   },
   {
     name: "apply",
-    summary: "Create or update pipelines from manifests",
+    summary: "Create or update pipelines and jobs from manifests",
     description: "Nothing is applied if any manifest has an error. Pipelines that are not in the " +
       "manifests are not changed. If another client changes a pipeline at the same time, its " +
       "change is not overwritten.",

@@ -1,7 +1,8 @@
 /** The commands that inspect and change applied pipelines. */
-import { type CliCommand, ID, PIPELINE } from "../command.ts";
+import { type CliCommand, ID, PIPELINE, PIPELINE_OR_JOB } from "../command.ts";
 import { examplesOf, keywordsOf, OPERATION_COMMANDS } from "../operation_commands.ts";
 import { CALL, GET, REGISTER } from "./control_plane_commands.ts";
+import { RUN_JOB } from "./run_job_command.ts";
 
 export const PIPELINE_COMMANDS: readonly CliCommand[] = [
   {
@@ -22,12 +23,14 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
   REGISTER,
   {
     name: "describe",
-    summary: "Show details of a pipeline",
-    arguments: [PIPELINE, ID],
-    flags: ["output", "server"],
+    summary: "Show details of a pipeline or a job",
+    arguments: [PIPELINE_OR_JOB, ID],
+    flags: ["run", "output", "server"],
     examples: [
       ["Show stages, record counts and rejected assignments", "describe pipeline orders"],
       ["Print the definition and status as YAML", "describe pipeline orders -o yaml"],
+      ["Show the tables and the log of a run", "describe job payments --run 12"],
+      ["Print the manifest of a job", "describe job payments -o json | jq -r .manifest"],
     ],
     load: () => import("../commands/pipelines/describe.ts"),
   },
@@ -51,6 +54,7 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
     ],
     load: () => import("../commands/pipelines/explain.ts"),
   },
+  RUN_JOB,
   ...OPERATION_COMMANDS,
   {
     name: "disable",
@@ -115,7 +119,7 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
   },
   {
     name: "delete",
-    summary: "Delete a pipeline, the checkpoint of a service, or the offsets of a group",
+    summary: "Delete a pipeline, a job, the checkpoint of a service, or the offsets of a group",
     description: "A pipeline that is enabled or has queued records requires --force.",
     arguments: [
       { name: "KIND", isRequired: true, choices: ["pipeline", ...keywordsOf("delete")] },

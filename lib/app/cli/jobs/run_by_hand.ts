@@ -4,7 +4,7 @@ import { formatPeriod, type Period, timeZoneOf } from "../../../model/job/mod.ts
 import type { CompiledJob } from "../../../model/manifest/mod.ts";
 import { describeJobTraits } from "../../../engine/catalog/mod.ts";
 import type { Invocation } from "../command.ts";
-import { EXIT, UsageError } from "../errors.ts";
+import { EXIT, isInterrupted, UsageError, worseOf } from "../errors.ts";
 import type { Io } from "../io.ts";
 import { bindValues } from "./bind_values.ts";
 import { listPeriods } from "./job_periods.ts";
@@ -16,9 +16,6 @@ export type PlannedJob = {
   /** One for each run; undefined for a job that uses none. */
   readonly periods: readonly (Period | undefined)[];
 };
-
-/** From the best to the worst. Any other code is that of a signal. */
-const ENDINGS: readonly number[] = [EXIT.ok, EXIT.deadLetters, EXIT.problems, EXIT.failure];
 
 /** Throws if a job lacks a value, so that no other job starts before that is known. */
 export function planJobs(
@@ -56,14 +53,6 @@ export async function runJobs(
     exitCodes.set(id, exitCode);
   }
   return exitCodes.values().reduce(worseOf, EXIT.ok);
-}
-
-export function worseOf(a: number, b: number): number {
-  return ENDINGS.indexOf(a) > ENDINGS.indexOf(b) ? a : b;
-}
-
-export function isInterrupted(exitCode: number): boolean {
-  return !ENDINGS.includes(exitCode);
 }
 
 async function runJob(

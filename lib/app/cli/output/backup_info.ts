@@ -12,6 +12,7 @@ export function toBackupData(info: BackupInfo): Readonly<Record<string, unknown>
     version: info.version,
     services: info.services,
     pipelines: info.pipelines,
+    ...info.jobs !== undefined && { jobs: info.jobs },
     waiting_records: info.waitingRecords,
     absent_nodes: info.absentNodes,
   };
@@ -21,10 +22,12 @@ export function toBackupData(info: BackupInfo): Readonly<Record<string, unknown>
 export function formatBackupInfo(info: BackupInfo, records: string): string {
   const { absentNodes, waitingRecords } = info;
   const unknown = absentNodes.length === 0 ? "" : `, without nodes ${absentNodes.join(", ")}`;
+  const counts = [formatCount(info.services, "service"), formatCount(info.pipelines, "pipeline")];
+  if (info.jobs !== undefined) counts.push(formatCount(info.jobs, "job"));
   return `  Cluster:   ${info.clusterId}
   Revision:  ${info.revision}
   Saved:     ${new Date(info.createdAt).toISOString()}, version ${info.version}
-  State:     ${formatCount(info.services, "service")}, ${formatCount(info.pipelines, "pipeline")}
+  State:     ${counts.join(", ")}
   Records:   ${waitingRecords} waited for delivery${unknown}; ${records}`;
 }
 

@@ -1,5 +1,6 @@
 import { fromWireProblem } from "../../../api/grpc/rpc/encoding/problem.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
+import { findJob } from "../../../api/operations/find_job.ts";
 import {
   findCode,
   groupProblems,
@@ -18,7 +19,7 @@ export async function listProblems(client: ClusterClient): Promise<Problem[]> {
   return problems.map(fromWireProblem);
 }
 
-/** `names` are pipelines or codes. */
+/** `names` are pipelines, jobs or codes. */
 export async function getProblems(
   client: ClusterClient,
   names: readonly string[],
@@ -29,7 +30,9 @@ export async function getProblems(
   // A misspelled name must not look healthy.
   for (const name of names) {
     const isKnown = findCode(name) !== undefined || problems.some((it) => it.pipelineId === name);
-    if (!isKnown && await findPipeline(client, name) === undefined) throw pipelineNotFound(name);
+    if (isKnown || await findPipeline(client, name) !== undefined) continue;
+    // A node of an older version has no jobs.
+    if (await findJob(client, name).catch(() => {}) === undefined) throw pipelineNotFound(name);
   }
   return {
     data: { problems: problems.map(toProblemJson) },

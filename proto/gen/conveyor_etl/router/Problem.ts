@@ -27,6 +27,10 @@ export interface Problem {
   "since"?: _google_protobuf_Timestamp | null;
   "text"?: string;
   "remedy"?: string;
+  /**
+   * Whether `pipeline_id` is the id of a job.
+   */
+  "is_of_job"?: boolean;
 }
 
 export interface Problem__Output {
@@ -50,4 +54,8 @@ export interface Problem__Output {
   "since": _google_protobuf_Timestamp__Output | null;
   "text": string;
   "remedy": string;
+  /**
+   * Whether `pipeline_id` is the id of a job.
+   */
+  "is_of_job": boolean;
 }

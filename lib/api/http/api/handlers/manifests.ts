@@ -1,5 +1,10 @@
 import { ConveyorError } from "../../../../base/mod.ts";
-import { type ApplyOptions, applyPipeline } from "../../../operations/apply_pipeline.ts";
+import { applyJob } from "../../../operations/apply_job.ts";
+import {
+  type AppliedPipeline,
+  type ApplyOptions,
+  applyPipeline,
+} from "../../../operations/apply_pipeline.ts";
 import { loadPipelines } from "../../../operations/load_pipelines.ts";
 import type { Output, PipelineChange } from "../contract.ts";
 import type { ApiCaller, Handlers } from "../handler.ts";
@@ -13,34 +18,41 @@ export const MANIFEST_HANDLERS = {
     }),
 } satisfies Partial<Handlers>;
 
-/** Pipelines fail independently; with an error in a manifest, none is applied. */
+/** Pipelines and jobs fail independently; with an error in a manifest, none is applied. */
 async function applyManifest(
   grpc: ApiCaller,
   content: string,
   optionsOf: (pipelineId: string) => ApplyOptions,
 ): Promise<Output<"POST /api/manifests/apply">> {
-  const { pipelines, errors } = await loadPipelines([{ name: "manifest", content }]);
+  const { pipelines, jobs, errors } = await loadPipelines([{ name: "manifest", content }]);
   const located = (findings: typeof errors) =>
     findings.map(({ line, path, message }) => ({ line, path, message }));
-  const warnings = located(pipelines.flatMap(({ warnings }) => warnings));
+  const warnings = located([...pipelines, ...jobs].flatMap(({ warnings }) => warnings));
   if (errors.length > 0) return { errors: located(errors), warnings, pipelines: [] };
   const changes: PipelineChange[] = [];
   for (const pipeline of pipelines) {
-    const pipeline_id = pipeline.spec.id;
-    try {
-      const { action, version, edits, effects } = await applyPipeline(
-        grpc,
-        pipeline,
-        optionsOf(pipeline_id),
-      );
-      const result = { pipeline_id, action, version: Number(version) };
-      changes.push({ ...result, edits: [...edits], effects: [...effects], error: "" });
-    } catch (error) {
-      if (!(error instanceof ConveyorError)) throw error;
-      const { message } = error;
-      const nothing = { edits: [], effects: [] };
-      changes.push({ pipeline_id, action: "failed", version: 0, ...nothing, error: message });
-    }
+    const { id } = pipeline.spec;
+    changes.push(await toChange(id, applyPipeline(grpc, pipeline, optionsOf(id))));
+  }
+  for (const job of jobs) {
+    const { id } = job.spec;
+    const applying = applyJob(grpc, job, { ...optionsOf(id), siblings: jobs });
+    changes.push({ ...await toChange(id, applying), is_job: true });
   }
   return { errors: [], warnings, pipelines: changes };
+}
+
+async function toChange(
+  pipeline_id: string,
+  applying: Promise<AppliedPipeline>,
+): Promise<PipelineChange> {
+  try {
+    const { action, version, edits, effects } = await applying;
+    const result = { pipeline_id, action, version: Number(version) };
+    return { ...result, edits: [...edits], effects: [...effects], error: "" };
+  } catch (error) {
+    if (!(error instanceof ConveyorError)) throw error;
+    const nothing = { edits: [], effects: [] };
+    return { pipeline_id, action: "failed", version: 0, ...nothing, error: error.message };
+  }
 }

@@ -5,6 +5,7 @@ import { CUTOVER_HANDLERS } from "./cutover.ts";
 import { DEAD_LETTER_HANDLERS } from "./dead_letters.ts";
 import { DISCOVERY_HANDLERS } from "./discovery.ts";
 import { HISTORY_HANDLERS } from "./history.ts";
+import { JOB_HANDLERS } from "./jobs.ts";
 import { MANIFEST_HANDLERS } from "./manifests.ts";
 import { OFFSET_HANDLERS } from "./offsets.ts";
 import { PIPELINE_HANDLERS } from "./pipelines.ts";
@@ -22,6 +23,7 @@ export const HANDLERS: Handlers = {
   ...CLUSTER_HANDLERS,
   ...PIPELINE_HANDLERS,
   ...HISTORY_HANDLERS,
+  ...JOB_HANDLERS,
   ...MANIFEST_HANDLERS,
   ...TRIAL_HANDLERS,
   ...CUTOVER_HANDLERS,

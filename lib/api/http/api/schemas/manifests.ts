@@ -8,9 +8,10 @@ export const manifestError = z.object({
   message: z.string(),
 });
 
-/** What applying a manifest does, or did, to one pipeline. */
+/** What applying a manifest does, or did, to one pipeline or job. */
 export const pipelineChange = z.object({
   pipeline_id: z.string(),
+  is_job: z.literal(true).optional().describe("Set if `pipeline_id` is the id of a job"),
   action: z.enum(["created", "updated", "unchanged", "failed"]),
   version: count.describe("Version that the change is based on; 0 for a new pipeline"),
   edits: z.array(z.string()).describe("One line per change, in the words of the manifest"),
@@ -22,11 +23,15 @@ export const pipelineChange = z.object({
 export const manifestResult = z.object({
   errors: z.array(manifestError).describe("Nothing is applied if there are any"),
   warnings: z.array(manifestError).describe("Likely mistakes, which do not prevent applying"),
-  pipelines: z.array(pipelineChange),
+  pipelines: z.array(pipelineChange).describe("The pipelines, and then the jobs"),
 });
 
 export const manifest = z.object({
   manifest: z.string().describe("YAML documents, as in a file for `apply -f`"),
+});
+
+export const storedManifest = z.object({
+  manifest: z.string().nullable().describe("YAML; null if no manifest can express it"),
 });
 
 export const trial = manifest.extend({

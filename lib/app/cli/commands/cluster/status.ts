@@ -1,5 +1,6 @@
 import type { GetClusterStatusResponse__Output } from "../../../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
 import {
+  CLI_LIMITS,
   formatPlace,
   groupProblems,
   type Problem,
@@ -31,6 +32,8 @@ type StatusData = {
   readonly warnings: readonly string[];
   /** Null if the node does not list them for this client. */
   readonly problems: readonly ProblemJson[] | null;
+  /** Left out if there are none, or if the node does not tell. */
+  readonly jobs?: number;
   readonly nodes: readonly {
     readonly id: number;
     readonly address: string;
@@ -78,10 +81,18 @@ async function printStatus(
   );
   const listing = listProblems(client);
   const problems = await (flagValues.has("check") ? listing : listing.catch(ignoreDeniedCall));
+  const jobCount = problems === undefined || status.leader_id === "0" ? 0 : await countJobs(client);
   if (watch && output === "table" && io.isTerminal) io.out(CLEAR_SCREEN);
   const print = watch ? printItem : printResult;
-  print(io, invocation, statusData(status, problems), () => formatStatus(status, problems));
+  const data = { ...statusData(status, problems), ...jobCount > 0 && { jobs: jobCount } };
+  print(io, invocation, data, () => formatStatus(status, problems, jobCount));
   return problems;
+}
+
+/** Returns 0 if the node does not tell, as one of an older version. */
+function countJobs(client: ClusterClient): Promise<number> {
+  return client.call(loadProtos().jobs.ListJobs, { limit: 1 }, CLI_LIMITS.jobCountTimeoutMs)
+    .then(({ total }) => total, () => 0);
 }
 
 function countSerious(problems: readonly Problem[] = []): number {
@@ -123,17 +134,22 @@ function statusData(status: ClusterStatus, problems: readonly Problem[] | undefi
   };
 }
 
-function formatStatus(status: ClusterStatus, problems: readonly Problem[] | undefined): string {
+function formatStatus(
+  status: ClusterStatus,
+  problems: readonly Problem[] | undefined,
+  jobCount: number,
+): string {
   const count = countSerious(problems);
   const verdict = count === 0 ? "" : `\nProblems:  ${count}; see "get problems"`;
   const warnings = (problems === undefined ? status.warnings : toLines(problems)).map((warning) => {
     return `\nWarning:   ${escapeControlCharacters(warning)}`;
   });
+  const jobs = jobCount === 0 ? "" : `\nJobs:      ${jobCount}; see "get jobs"`;
   const leader = status.leader_id === "0" ? "none" : `node ${status.leader_id}`;
   return `Cluster:   ${status.cluster_id}
 Health:    ${formatEnum(status.health, "CLUSTER_HEALTH_")}${verdict}
 Leader:    ${leader} (term ${status.term})
-Revision:  ${status.revision}
+Revision:  ${status.revision}${jobs}
 Source:    node ${status.node_id}, version ${status.version}${warnings.join("")}
 
 ${formatNodes(status)}`;
@@ -147,7 +163,8 @@ function toLines(problems: readonly Problem[]): string[] {
 }
 
 function toLine({ pipelineId, ...problem }: Problem): string {
-  const subject = pipelineId === undefined ? `node ${problem.nodeId}` : `pipeline ${pipelineId}`;
+  const owner = problem.isOfJob ? "job" : "pipeline";
+  const subject = pipelineId === undefined ? `node ${problem.nodeId}` : `${owner} ${pipelineId}`;
   const place = pipelineId === undefined ? "" : formatPlace(problem);
   return `${subject}: ${problem.text} (${problem.effect}: ${problem.code}${place && `, ${place}`})`;
 }

@@ -5,15 +5,10 @@ import { parseStageOptions } from "../../../../api/grpc/pipelines/stage_options.
 import { changedOptions } from "../../../../model/pipeline/mod.ts";
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
-import { EXIT } from "../../errors.ts";
-import {
-  escapeControlCharacters,
-  formatCount,
-  formatEndpoint,
-  formatTime,
-  toPlainData,
-} from "../../output/format.ts";
+import { EXIT, UsageError } from "../../errors.ts";
+import { formatCount, formatEndpoint, formatTime, toPlainData } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
+import { formatFields } from "../../output/fields.ts";
 import { printResult } from "../../output/output.ts";
 import { formatTable } from "../../output/table.ts";
 import { drawGraph, formatRetries, hasDeadLetterService } from "../../pipelines/pipeline_graph.ts";
@@ -35,7 +30,11 @@ import { findPipeline, pipelineNotFound } from "../../pipelines/pipelines.ts";
 import { aliasScopeOf, toCurrent } from "../../../../model/aliases/mod.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
-  const { args: [, id = ""], servers } = invocation;
+  const { args: [kind, id = ""], servers, flagValues } = invocation;
+  if (kind === "job") return (await import("../jobs/describe.ts")).describeJob(invocation, io);
+  if (flagValues.has("run")) {
+    throw new UsageError(`--run: is only for jobs; use "describe job ${id}"`);
+  }
   const [pipeline, summaries] = await withClient(
     servers,
     io,
@@ -55,7 +54,7 @@ function formatPipeline(
 ): string {
   if (config === null) return "";
   const sections = [
-    formatFields(config, status, summary),
+    formatOverview(config, status, summary),
     ...formatProblems(status),
     drawGraph([config], "text").trimEnd(),
     formatStages(config, status),
@@ -69,14 +68,14 @@ function formatPipeline(
   return sections.join("\n\n");
 }
 
-function formatFields(
+function formatOverview(
   config: PipelineConfig__Output,
   status: PipelineStatus__Output | null,
   summary: Summary | undefined,
 ): string {
   const codes = [...new Set(summary?.problems.map(({ code }) => code))].join(", ");
   const metadata = Object.entries(config.metadata).map(([key, value]) => `${key}=${value}`).sort();
-  const fields: readonly (readonly [string, string])[] = [
+  return formatFields([
     ["Pipeline", config.id],
     ["Name", config.name === config.id ? "" : config.name],
     ["Description", config.description],
@@ -97,10 +96,7 @@ function formatFields(
     ["Last record", summary?.last_record_at ? formatTime(summary.last_record_at) : ""],
     ["Lag", summary === undefined ? "" : formatSummaryLag(summary)],
     ["Problems", codes && `${codes}; see "get problems ${config.id}"`],
-  ];
-  return fields.filter(([, value]) => value !== "")
-    .map(([name, value]) => `${`${name}:`.padEnd(14)}${escapeControlCharacters(value)}`)
-    .join("\n");
+  ]);
 }
 
 function formatBuffer({ max_buffered_records: limit, when_full }: PipelineConfig__Output): string {

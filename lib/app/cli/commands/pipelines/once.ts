@@ -1,15 +1,14 @@
 import { createProblem } from "../../../../base/mod.ts";
 import { type CompiledPipeline, formatManifestError } from "../../../../model/manifest/mod.ts";
-import { validateForNodes } from "../../../../engine/catalog/mod.ts";
-import { findNodeNeeds } from "../../../jobs/mod.ts";
+import { findNodeNeeds, validateForNodes } from "../../../../engine/catalog/mod.ts";
 import type { Invocation } from "../../command.ts";
-import { CommandError, EXIT } from "../../errors.ts";
+import { CommandError, EXIT, isInterrupted, worseOf } from "../../errors.ts";
 import type { Io } from "../../io.ts";
 import { bindValues } from "../../jobs/bind_values.ts";
 import { runJobCommand } from "../../jobs/job_command.ts";
 import { checkRange } from "../../jobs/job_periods.ts";
 import type { ProblemReport } from "../../jobs/problem_report.ts";
-import { isInterrupted, planJobs, runJobs, worseOf } from "../../jobs/run_by_hand.ts";
+import { planJobs, runJobs } from "../../jobs/run_by_hand.ts";
 import { runPipelines } from "../../jobs/run_pipelines.ts";
 import { readValidManifests } from "../../pipelines/manifests.ts";
 

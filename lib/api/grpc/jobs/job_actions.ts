@@ -1,0 +1,100 @@
+import { ConveyorError } from "../../../base/mod.ts";
+import { findBackfill } from "../../../model/job/mod.ts";
+import { type Job, jobIdOf } from "../../../cluster/state/mod.ts";
+import { requestRun } from "../../../scheduler/core/mod.ts";
+import type { JobServiceDefinition } from "../../../../proto/gen/conveyor_etl/job/JobService.ts";
+import type { Call } from "../rpc/call.ts";
+import type { HandlerContext } from "../rpc/handler_context.ts";
+import type { MethodRegistrar } from "../rpc/method_registrar.ts";
+import { checkName, RequestErrors } from "../rpc/validation.ts";
+import { requireJob } from "./find_job.ts";
+import { findUnfinishedBackfill, toWirePeriod } from "./responses.ts";
+
+/** What the client has seen of a job. */
+type Expectations = { readonly expected_version?: number; readonly expected_last_run?: number };
+
+/**
+ * The methods of JobService that change a job. Each reads it first, so no command of jobs reaches a cluster
+ * whose nodes do not all know them.
+ */
+export function addJobActions(
+  methods: MethodRegistrar,
+  { RunJob, BackfillJob, CancelJob, PauseJob, ResumeJob, DeleteJob }: JobServiceDefinition,
+  { plane, clock }: HandlerContext,
+): void {
+  const readJob = (jobId: string, { signal }: Call): Promise<Job> =>
+    plane.read((state) => requireJob(state, jobId), { consistency: "linearizable", signal });
+
+  methods.unary(RunJob, async (request, call) => {
+    const job = await readJob(request.job_id, call);
+    checkExpectations(job, request);
+    const command = requestRun(job, clock.wall(), request.from_start);
+    await plane.propose(command, call);
+    return { number: command.lastRunNumber + 1, period: toWirePeriod(job, command.period) };
+  });
+
+  methods.unary(BackfillJob, async (request, call) => {
+    const errors = new RequestErrors();
+    for (const name of ["from", "to"] as const) checkName(errors, name, request[name]);
+    errors.throwIfAny();
+    const job = await readJob(request.job_id, call);
+    checkExpectations(job, request);
+    const { settings: { schedule }, traits: { usesPeriod } } = job.spec;
+    if (schedule === undefined || !usesPeriod) {
+      const message = `${
+        nameOf(job)
+      } uses no period, so it has no backfill; run it without a range`;
+      throw new ConveyorError("failed_precondition", message);
+    }
+    const range = findBackfill(schedule, request, clock.wall());
+    await plane.propose({ type: "start_backfill", jobId: request.job_id, range }, call);
+    return { range: toWirePeriod(job, range), last_run: job.lastRunNumber };
+  });
+
+  methods.unary(CancelJob, async ({ job_id: jobId, number: seenNumber }, call) => {
+    const before = await readJob(jobId, call);
+    // Without a number, the command could hit a run that the response does not name.
+    const number = seenNumber ?? before.current?.number;
+    await plane.propose({ type: "cancel_run", jobId, number }, call);
+    const { current, history } = await readJob(jobId, call);
+    const firstNumber = before.current?.number ?? before.lastRunNumber + 1;
+    const cancelled = current?.isCancelling
+      ? current
+      : history.findLast((run) => run.status === "cancelled" && run.number >= firstNumber);
+    return {
+      number: cancelled?.number ?? 0,
+      cancelling: cancelled?.status === "running",
+      had_backfill: findUnfinishedBackfill(before) !== undefined,
+    };
+  });
+
+  for (const [method, isPaused] of [[PauseJob, true], [ResumeJob, false]] as const) {
+    methods.unary(method, async ({ job_id: jobId }, call) => {
+      await readJob(jobId, call);
+      return (await plane.propose({ type: "pause_job", jobId, isPaused }, call)).result;
+    });
+  }
+
+  methods.unary(DeleteJob, async ({ job_id: jobId, expected_version: expectedVersion }, call) => {
+    await readJob(jobId, call);
+    await plane.propose({ type: "delete_job", jobId, expectedVersion }, call);
+    return {};
+  });
+}
+
+function checkExpectations(job: Job, expected: Expectations): void {
+  const { expected_version = job.version, expected_last_run = job.lastRunNumber } = expected;
+  if (expected_version !== job.version) {
+    const message = `version ${expected_version} was expected, but ${
+      nameOf(job)
+    } has ${job.version}`;
+    throw new ConveyorError("aborted", message);
+  }
+  if (expected_last_run === job.lastRunNumber) return;
+  const message = `${nameOf(job)} has got run ${job.lastRunNumber} meanwhile; check it first`;
+  throw new ConveyorError("aborted", message);
+}
+
+function nameOf(job: Job): string {
+  return `job ${JSON.stringify(jobIdOf(job))}`;
+}

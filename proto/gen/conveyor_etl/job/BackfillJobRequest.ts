@@ -1,0 +1,35 @@
+// Original file: job.proto
+
+export interface BackfillJobRequest {
+  "job_id"?: string;
+  /**
+   * Selects the periods that start in this range, without its end. A date or a time, such as
+   * 2026-03-01; without an offset, it is in the time zone of the job.
+   */
+  "from"?: string;
+  "to"?: string;
+  /**
+   * As in RunJobRequest.
+   */
+  "expected_version"?: number;
+  "expected_last_run"?: number;
+  "_expected_version"?: "expected_version";
+  "_expected_last_run"?: "expected_last_run";
+}
+
+export interface BackfillJobRequest__Output {
+  "job_id": string;
+  /**
+   * Selects the periods that start in this range, without its end. A date or a time, such as
+   * 2026-03-01; without an offset, it is in the time zone of the job.
+   */
+  "from": string;
+  "to": string;
+  /**
+   * As in RunJobRequest.
+   */
+  "expected_version"?: number;
+  "expected_last_run"?: number;
+  "_expected_version"?: "expected_version";
+  "_expected_last_run"?: "expected_last_run";
+}

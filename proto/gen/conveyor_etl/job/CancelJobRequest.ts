@@ -1,0 +1,19 @@
+// Original file: job.proto
+
+export interface CancelJobRequest {
+  "job_id"?: string;
+  /**
+   * If set, a later run is cancelled only as a part of a backfill.
+   */
+  "number"?: number;
+  "_number"?: "number";
+}
+
+export interface CancelJobRequest__Output {
+  "job_id": string;
+  /**
+   * If set, a later run is cancelled only as a part of a backfill.
+   */
+  "number"?: number;
+  "_number"?: "number";
+}

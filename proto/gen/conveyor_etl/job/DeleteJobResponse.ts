@@ -1,0 +1,7 @@
+// Original file: job.proto
+
+export interface DeleteJobResponse {
+}
+
+export interface DeleteJobResponse__Output {
+}
