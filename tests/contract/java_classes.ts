@@ -4,6 +4,7 @@ export const JAVA_CLASSES: Readonly<Record<string, string>> = {
   "backup.proto": "conveyor_etl.backup.Backup",
   "checkpoint.proto": "conveyor_etl.checkpoint.Checkpoint",
   "common.proto": "conveyor_etl.common.Common",
+  "job.proto": "conveyor_etl.job.Job",
   "lookup.proto": "conveyor_etl.lookup.Lookup",
   "raft.proto": "conveyor_etl.raft.Raft",
   "registry.proto": "conveyor_etl.registry.Registry",

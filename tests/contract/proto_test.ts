@@ -89,5 +89,5 @@ Deno.test("wire_interface.json has lost no entries", () => {
     messages: count("messages"),
     enums: count("enums"),
   };
-  assert.deepEqual(counts, { services: 11, messages: 269, enums: 24 });
+  assert.deepEqual(counts, { services: 12, messages: 301, enums: 24 });
 });

@@ -5,6 +5,7 @@ import { join } from "@std/path";
 import type { RouteName } from "../../lib/api/http/api/contract.ts";
 import { ROUTES } from "../../lib/api/http/api/routes.ts";
 import { HttpApiClient } from "../support/http_api.ts";
+import { useJobRoutes } from "./job_interfaces/job_routes.ts";
 import { PROTOS, type TestNode, withNode, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
 import { until } from "../support/until.ts";
@@ -241,6 +242,8 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       const session = await api.call("POST /api/session", { token: "" });
       assert.deepEqual(session, await api.call("GET /api/session", {}));
       await api.call("DELETE /api/session", {});
+
+      await useJobRoutes(api);
 
       const unused = (Object.keys(ROUTES) as RouteName[]).filter((name) => !api.used.has(name));
       // These need a database: tests/e2e/mirror and tests/e2e/cutover call them.

@@ -21,6 +21,7 @@ Deno.test("a Python client registers, lists, watches and checks health with TLS 
         "conveyor_etl.access.AccessControl",
         "conveyor_etl.backup.BackupService",
         "conveyor_etl.checkpoint.CheckpointService",
+        "conveyor_etl.job.JobService",
         "conveyor_etl.registry.ServiceRegistry",
         "conveyor_etl.router.RouterAdmin",
         "conveyor_etl.sidecar.SidecarCoordinator",

@@ -10,6 +10,7 @@ const permission = operate<{ readonly job_id: string }>(({ job_id }) => [job_id]
 
 const VERSION_RULE = "Fail if the job has another version by now";
 
+const queryCount = () => z.coerce.number().pipe(z.uint32()).optional();
 const job = () => z.object({ id: z.string() });
 const seenJob = () =>
   job().extend({
@@ -66,10 +67,11 @@ export const JOB_ACTIONS = [
     input: () =>
       job().extend({
         number: z.uint32().optional().describe("A later run is cancelled only within a backfill"),
+        only_run: z.boolean().optional().describe("Fail if the job has a backfill by now"),
       }),
     output: () => result().extend({ number: count.nullable().describe("The cancelled run") }),
-    run: async ({ id: job_id, number }, call) => {
-      const response = await call({ job_id, ...number !== undefined && { number } });
+    run: async ({ id: job_id, number, only_run = false }, call) => {
+      const response = await call({ job_id, only_run, ...number !== undefined && { number } });
       return { job_id, message: describeCancel(job_id, response), number: response.number || null };
     },
     command: {
@@ -126,11 +128,13 @@ export const JOB_ACTIONS = [
     route: "DELETE /api/jobs/{id}",
     input: () =>
       job().extend({
-        version: z.coerce.number().pipe(z.uint32()).optional().describe(VERSION_RULE),
+        version: queryCount().describe(VERSION_RULE),
+        dead_letters: queryCount().describe("Fail if the job has more by now"),
       }),
     output: result,
-    run: async ({ id: job_id, version }, call) => {
-      await call({ job_id, ...toExpectations({ version }) });
+    run: async ({ id: job_id, version, dead_letters }, call) => {
+      const letters = dead_letters !== undefined && { expected_dead_letters: dead_letters };
+      await call({ job_id, ...toExpectations({ version }), ...letters });
       return { job_id, message: `job ${job_id} deleted` };
     },
     command: {

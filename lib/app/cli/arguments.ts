@@ -6,7 +6,14 @@ import {
   parseFlags,
 } from "../../base/config/mod.ts";
 import { hideInArgument } from "../../base/mod.ts";
-import { type Argument, type CliCommand, flagOf, flagsOf, type Invocation } from "./command.ts";
+import {
+  type Argument,
+  type CliCommand,
+  flagOf,
+  flagsOf,
+  fullNameOf,
+  type Invocation,
+} from "./command.ts";
 import { commandLine } from "./command_line.ts";
 import { UsageError } from "./errors.ts";
 import {
@@ -78,7 +85,7 @@ export function parseArguments(
   };
   checkStdinReaders(flagValues);
   if (errors.length === 0) return invocation;
-  const hint = `See "${commandLine(command.name)} --help" for usage.`;
+  const hint = `See "${commandLine(fullNameOf(command))} --help" for usage.`;
   throw new UsageError([...errors, hint].join("\n"));
 }
 

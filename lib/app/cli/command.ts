@@ -95,6 +95,11 @@ export const PIPELINE_OR_JOB: Argument = {
 };
 export const ID: Argument = { name: "ID", isRequired: true };
 
+/** The words that select a command. `run` alone starts a node. */
+export function fullNameOf({ name }: Pick<CliCommand, "name">): string {
+  return name === "run" ? "run job" : name;
+}
+
 /** All flags of a command. */
 export function flagsOf({ flags }: Pick<CliCommand, "flags">): readonly FlagName[] {
   return [...flags, ...(flags.includes("server") ? CONNECTION_FLAGS : []), "help"];

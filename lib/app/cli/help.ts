@@ -1,5 +1,5 @@
 import { flagsHelp, formatColumns, formatFlag } from "../../base/config/mod.ts";
-import { type Argument, type CliCommand, flagOf, flagsOf, PROGRAM } from "./command.ts";
+import { type Argument, type CliCommand, flagOf, flagsOf, fullNameOf, PROGRAM } from "./command.ts";
 import { COMMAND_GROUPS } from "./command_groups.ts";
 import { COMMANDS } from "./command_table.ts";
 import type { FlagName } from "./flags.ts";
@@ -69,7 +69,7 @@ function formatCommandGroups(): string {
   const summaries = new Map<string, string>([
     ["run", "Run a node (default)"],
     ["quickstart", "Run a node with an example pipeline in ./quickstart; takes the flags of run"],
-    ...COMMANDS.map(({ name, summary }) => [name === "run" ? "run job" : name, summary] as const),
+    ...COMMANDS.map((command) => [fullNameOf(command), command.summary] as const),
   ]);
   const width = Math.max(...summaries.keys().map((name) => name.length));
   return Object.entries(COMMAND_GROUPS).map(([task, names]) => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { needs } from "../../../tests/support/needs/mod.ts";
+import { fullNameOf } from "./command.ts";
 import { COMMANDS } from "./command_table.ts";
 import { RESOURCES } from "./declarations/control_plane_commands.ts";
 import { completionScript } from "./commands/completion.ts";
@@ -42,7 +43,7 @@ Deno.test("the help of the program lists every command", () => {
   const text = programHelp();
   assert.doesNotMatch(text, /undefined/);
   for (const { name, summary } of COMMANDS) {
-    assert.match(text, new RegExp(`^  ${name} +${summary}$`, "m"));
+    assert.match(text, new RegExp(`^  ${fullNameOf({ name })} +${summary}$`, "m"));
   }
 });
 
@@ -51,7 +52,7 @@ Deno.test("the help of a command has description, usage, examples and flags", as
   assert.deepEqual([code, err], [0, ""]);
   assert.equal(
     out,
-    `Delete a pipeline, the checkpoint of a service, or the offsets of a group.
+    `Delete a pipeline, a job, the checkpoint of a service, or the offsets of a group.
 
 A pipeline that is enabled or has queued records requires --force.
 
@@ -64,6 +65,9 @@ Examples:
 
   # Delete an enabled pipeline; its waiting records become dead letters
   conveyor-etl-router delete pipeline orders --force
+
+  # Delete a job with its history, state and dead letters
+  conveyor-etl-router delete job payments
 
   # Delete the checkpoint of the service with the id mask-1
   conveyor-etl-router delete checkpoint mask-1
@@ -89,7 +93,9 @@ Exit codes: 0 success, 1 failure, 2 invalid command line
 
 Deno.test("the help of every command fits a terminal of 120 columns", async () => {
   for (const { name } of COMMANDS) {
-    for (const line of (await run([name, "--help"])).out.split("\n")) {
+    for (
+      const line of (await run([...fullNameOf({ name }).split(" "), "--help"])).out.split("\n")
+    ) {
       assert.ok(line.length <= 120, `${name}: ${line}`);
     }
   }
@@ -143,7 +149,7 @@ const INVALID_COMMAND_LINES: Readonly<Record<string, readonly string[]>> = {
     '--server: must be HOST:PORT, got "10.0.0.1:0"',
   ],
   "describe pipelines": ["ID: is missing"],
-  "describe service mask": ['expected "pipeline", got "service"'],
+  "describe service mask": ['KIND: must be one of pipeline, job, got "service"'],
   "status --watch --interval soon": ['--interval: must be 0.1 to 3600 seconds, got "soon"'],
   "graph --format svg": ['--format: must be one of text, dot, mermaid, got "svg"'],
   "completion tcsh": [

@@ -145,6 +145,8 @@ const API_PARAMETERS = {
   service_id: "x",
   ...{ id: "x", name: "x", source_id: "x", pipeline_id: "x", token: ADMIN_TOKEN },
   ...{ manifest: "", to: "0", table: "x", watch: ["/api/cluster"] },
+  from: "0",
+  number: 1,
 };
 
 Deno.test("every route of the HTTP API is allowed exactly to the roles in docs/permissions.md", () =>

@@ -51,8 +51,10 @@ export function addJobActions(
     return { range: toWirePeriod(job, range), last_run: job.lastRunNumber };
   });
 
-  methods.unary(CancelJob, async ({ job_id: jobId, number: seenNumber }, call) => {
+  methods.unary(CancelJob, async ({ job_id: jobId, number: seenNumber, only_run }, call) => {
     const before = await readJob(jobId, call);
+    const hadBackfill = findUnfinishedBackfill(before) !== undefined;
+    if (only_run && hadBackfill) throw changedMeanwhile(before, "a backfill");
     // Without a number, the command could hit a run that the response does not name.
     const number = seenNumber ?? before.current?.number;
     await plane.propose({ type: "cancel_run", jobId, number }, call);
@@ -64,7 +66,7 @@ export function addJobActions(
     return {
       number: cancelled?.number ?? 0,
       cancelling: cancelled?.status === "running",
-      had_backfill: findUnfinishedBackfill(before) !== undefined,
+      had_backfill: hadBackfill,
     };
   });
 
@@ -75,8 +77,13 @@ export function addJobActions(
     });
   }
 
-  methods.unary(DeleteJob, async ({ job_id: jobId, expected_version: expectedVersion }, call) => {
-    await readJob(jobId, call);
+  methods.unary(DeleteJob, async (request, call) => {
+    const { job_id: jobId, expected_version: expectedVersion, expected_dead_letters = Infinity } =
+      request;
+    const job = await readJob(jobId, call);
+    if (job.letters.length > expected_dead_letters) {
+      throw changedMeanwhile(job, "more dead letters");
+    }
     await plane.propose({ type: "delete_job", jobId, expectedVersion }, call);
     return {};
   });
@@ -91,8 +98,11 @@ function checkExpectations(job: Job, expected: Expectations): void {
     throw new ConveyorError("aborted", message);
   }
   if (expected_last_run === job.lastRunNumber) return;
-  const message = `${nameOf(job)} has got run ${job.lastRunNumber} meanwhile; check it first`;
-  throw new ConveyorError("aborted", message);
+  throw changedMeanwhile(job, `run ${job.lastRunNumber}`);
+}
+
+function changedMeanwhile(job: Job, addition: string): ConveyorError {
+  return new ConveyorError("aborted", `${nameOf(job)} has ${addition} by now; check it first`);
 }
 
 function nameOf(job: Job): string {

@@ -6,6 +6,10 @@ export interface CancelJobRequest {
    * If set, a later run is cancelled only as a part of a backfill.
    */
   "number"?: number;
+  /**
+   * Fails with ABORTED if the job has a backfill.
+   */
+  "only_run"?: boolean;
   "_number"?: "number";
 }
 
@@ -15,5 +19,9 @@ export interface CancelJobRequest__Output {
    * If set, a later run is cancelled only as a part of a backfill.
    */
   "number"?: number;
+  /**
+   * Fails with ABORTED if the job has a backfill.
+   */
+  "only_run": boolean;
   "_number"?: "number";
 }

@@ -6,7 +6,12 @@ export interface DeleteJobRequest {
    * Fails with ABORTED if the job has another version.
    */
   "expected_version"?: number;
+  /**
+   * Fails with ABORTED if the job has more dead letters.
+   */
+  "expected_dead_letters"?: number;
   "_expected_version"?: "expected_version";
+  "_expected_dead_letters"?: "expected_dead_letters";
 }
 
 export interface DeleteJobRequest__Output {
@@ -15,5 +20,10 @@ export interface DeleteJobRequest__Output {
    * Fails with ABORTED if the job has another version.
    */
   "expected_version"?: number;
+  /**
+   * Fails with ABORTED if the job has more dead letters.
+   */
+  "expected_dead_letters"?: number;
   "_expected_version"?: "expected_version";
+  "_expected_dead_letters"?: "expected_dead_letters";
 }
