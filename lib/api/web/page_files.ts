@@ -22,7 +22,7 @@ const CONTENT_TYPES = {
 type FileName = keyof typeof CONTENT_TYPES;
 
 /** Addresses of the page. Its script shows what the rest of the path names. */
-const PAGE_PATH = /^\/(?:(?:pipelines|dead-letters|services|cluster|apply)(?:\/.*)?)?$/;
+const PAGE_PATH = /^\/(?:(?:pipelines|jobs|dead-letters|services|cluster|apply)(?:\/.*)?)?$/;
 
 /** Reads each file when it is first requested: most nodes never serve the page. */
 export class PageFiles {

@@ -6,6 +6,7 @@
 const PROGRAM = "conveyor-etl-router";
 
 type Pipeline = { readonly id: string };
+type Job = { readonly id: string };
 type Stage = Pipeline & { readonly stage_id?: string | undefined };
 type Cutover = Pipeline & {
   readonly strict?: boolean | undefined;
@@ -45,6 +46,16 @@ export const COMMANDS = {
     command("tap", id, ...(stage_id ? [stage_id] : []), ...flag("where", where)),
   peekPipeline: ({ id, where }: Pipeline & { readonly where?: string | undefined }) =>
     command("peek", id, ...flag("where", where)),
+  getRun: ({ id, number }: Job & { readonly number: number }) =>
+    command("describe", "job", id, ...flag("run", number)),
+  runJob: ({ id, from_start }: Job & { readonly from_start: boolean }) =>
+    command("run", "job", id, ...(from_start ? ["--from-start"] : [])),
+  backfillJob: ({ id, from, to }: Job & { readonly from: string; readonly to: string }) =>
+    command("run", "job", id, ...flag("from", from), ...flag("to", to)),
+  cancelJob: ({ id }: Job) => command("cancel", "job", id),
+  pauseJob: ({ id }: Job) => command("pause", "job", id),
+  resumeJob: ({ id }: Job) => command("resume", "job", id),
+  deleteJob: ({ id }: Job) => command("delete", "job", id),
   validateManifest: () => command("apply", "-f", "pipeline.yaml", "--dry-run"),
   applyManifest: () => command("apply", "-f", "pipeline.yaml"),
   listDeadLetters: (letters: DeadLetters) => command("dead", "list", ...selection(letters)),

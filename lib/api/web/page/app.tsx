@@ -12,6 +12,8 @@ import { formatCount } from "./format.ts";
 import { ApplyPage } from "./pages/apply/page.tsx";
 import { ClusterPage } from "./pages/cluster/page.tsx";
 import { DeadLettersPage } from "./pages/dead_letters/page.tsx";
+import { JobPage } from "./pages/job/page.tsx";
+import { JobsPage } from "./pages/jobs/page.tsx";
 import { PipelinePage } from "./pages/pipeline/page.tsx";
 import { PipelinesPage } from "./pages/pipelines/page.tsx";
 import { ServicesPage } from "./pages/services/page.tsx";
@@ -28,6 +30,7 @@ type View = {
 
 const VIEWS: Readonly<Record<string, View>> = {
   pipelines: { title: "Pipelines", page: PipelinesPage, objectPage: PipelinePage },
+  jobs: { title: "Jobs", page: JobsPage, objectPage: JobPage },
   "dead-letters": { title: "Dead letters", page: DeadLettersPage },
   services: { title: "Services", page: ServicesPage },
   cluster: { title: "Cluster", page: ClusterPage },

@@ -5,7 +5,7 @@ import { formatFullTime, formatTime } from "../format.ts";
 import { today } from "../state/clock.ts";
 
 /** What something is doing. Each state has a color and a shape. */
-export type State = PipelineState;
+export type State = PipelineState | "running" | "incorrect";
 
 type BadgeProps = {
   readonly state: State;

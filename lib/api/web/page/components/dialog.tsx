@@ -14,21 +14,27 @@ export function ActionDialog(): JSX.Element | null {
 type QuestionProps = { readonly action: Action; readonly firstError: string };
 
 function Question({ action, firstError }: QuestionProps): JSX.Element {
-  const { title, text, button, command, field, isRisk } = action;
+  const { title, text, button, command, fields = [], isRisk, dismissal = "Cancel" } = action;
   const dialog = useRef<HTMLDialogElement>(null);
-  const [value, setValue] = useState(field?.value ?? "");
+  const [values, setValues] = useState(fields.map(({ value }) => value));
   const [error, setError] = useState(firstError);
   const [isRunning, setRunning] = useState(false);
+  // A second click can come before the button is drawn as disabled.
+  const isSent = useRef(false);
   // The browser returns the focus to the button that opened the dialog when it closes.
   useEffect(() => dialog.current?.showModal(), []);
   const run = async (event: SubmitEvent) => {
     event.preventDefault();
+    if (isSent.current) return;
+    isSent.current = true;
     setRunning(true);
     setError("");
     try {
-      report(await action.run(value), command(value));
+      report(await action.run(...values), command(...values));
       dialog.current?.close();
     } catch (cause) {
+      if (!dialog.current?.open) return report(`${button} failed: ${messageOf(cause)}`);
+      isSent.current = false;
       setError(messageOf(cause));
       setRunning(false);
     }
@@ -43,22 +49,23 @@ function Question({ action, firstError }: QuestionProps): JSX.Element {
       <h2 id="question">{title}</h2>
       <p id="consequence">{text}</p>
       <form class="fields" onSubmit={(event) => void run(event)}>
-        {field !== undefined && (
-          <label class="field">
-            {field.label}
+        {fields.map(({ label, pattern }, i) => (
+          <label key={label} class="field">
+            {label}
             <input
               required
-              value={value}
-              pattern={field.pattern}
-              onInput={({ currentTarget }) => setValue(currentTarget.value)}
+              value={values[i]}
+              pattern={pattern}
+              onInput={({ currentTarget }) => setValues(values.with(i, currentTarget.value))}
             />
           </label>
-        )}
-        <Command command={command(value)} />
+        ))}
+        <Command command={command(...values)} />
         {error !== "" && <Notice state="blocked" title="This failed">{error}</Notice>}
+        {isRunning && <p role="status">The request is sent. Closing this does not stop it.</p>}
         <div class="row">
           <button type="button" class="btn push" onClick={() => dialog.current?.close()}>
-            Cancel
+            {isRunning ? "Close" : dismissal}
           </button>
           <button type="submit" class={`btn main ${isRisk ? "risk" : ""}`} disabled={isRunning}>
             {button}

@@ -8,6 +8,7 @@ const KEYS = [
   ["Enter", "Open"],
   ["Esc", "Close, then go back"],
   ["g  p", "Pipelines"],
+  ["g  j", "Jobs"],
   ["g  d", "Dead letters"],
   ["g  s", "Services"],
   ["g  c", "Cluster"],

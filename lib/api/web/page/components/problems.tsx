@@ -52,7 +52,8 @@ export function ProblemNotices({ problems }: Props): JSX.Element {
 }
 
 function Group({ problems }: Props): JSX.Element {
-  const { code, effect, remedy } = problems[0] as Problem;
+  const { code, effect } = problems[0] as Problem;
+  const remedies = [...new Set(problems.map(({ remedy }) => remedy))];
   const lines = problems.map((problem, i) => <Line key={i} problem={problem} />);
   const folded = lines.splice(OPEN_COUNT);
   return (
@@ -64,16 +65,17 @@ function Group({ problems }: Props): JSX.Element {
           {folded}
         </details>
       )}
-      <div>Remedy: {remedy}.</div>
+      {remedies.slice(0, OPEN_COUNT).map((remedy) => <div key={remedy}>Remedy: {remedy}.</div>)}
     </Notice>
   );
 }
 
 function Line({ problem }: { readonly problem: Problem }): JSX.Element {
   const { pipeline, stage, node, since, text } = problem;
+  const view = problem.is_of_job ? "jobs" : "pipelines";
   return (
     <div>
-      {pipeline !== null && <a href={addressOf(["pipelines", pipeline])}>{pipeline}</a>}
+      {pipeline !== null && <a href={addressOf([view, pipeline])}>{pipeline}</a>}
       {stage !== null && ` at ${stage}`}
       {node !== null && (pipeline === null ? `Node ${node}` : ` on node ${node}`)}
       {since !== null && (

@@ -2,6 +2,8 @@
 import { signal } from "@preact/signals";
 import { messageOf } from "../api/errors.ts";
 
+type Field = { readonly label: string; readonly value: string; readonly pattern: string };
+
 export type Action = {
   /** As a question: `Pause orders?` */
   readonly title: string;
@@ -9,14 +11,16 @@ export type Action = {
   readonly text: string;
   /** Label of the button, which names the object. */
   readonly button: string;
-  /** The command that does the same; `value` is what the operator has typed. */
-  readonly command: (value: string) => string;
+  /** Label of the button that closes the question, if `Cancel` would be ambiguous. */
+  readonly dismissal?: string;
+  /** The command that does the same; `values` are those of the fields. */
+  readonly command: (...values: string[]) => string;
   /** What the operator has to type. */
-  readonly field?: { readonly label: string; readonly value: string; readonly pattern: string };
+  readonly fields?: readonly Field[];
   /** Whether it cannot be undone. */
   readonly isRisk?: boolean;
   /** Resolves with what was done: `orders is paused`. Empty if the page shows it in another way. */
-  readonly run: (value: string) => Promise<string>;
+  readonly run: (...values: string[]) => Promise<string>;
 };
 
 export type Report = { readonly text: string; readonly command?: string | undefined };
@@ -35,7 +39,7 @@ export function ask(action: Action): void {
 /** Runs an action that can lose nothing without asking. If it fails, the dialog offers to repeat it. */
 export async function perform(action: Action): Promise<void> {
   try {
-    report(await action.run(""), action.command(""));
+    report(await action.run(), action.command());
   } catch (error) {
     question.value = { action, error: messageOf(error) };
   }

@@ -16,6 +16,7 @@ export function setSingleKeys(isOn: boolean): void {
 
 const PAGES: Readonly<Record<string, string>> = {
   p: "pipelines",
+  j: "jobs",
   d: "dead-letters",
   s: "services",
   c: "cluster",

@@ -77,10 +77,13 @@ type ChangeProps = { readonly change: PipelineChange; readonly hasDetails: boole
 
 function Change({ change, hasDetails }: ChangeProps): JSX.Element {
   const { pipeline_id: id, action, edits, effects, error } = change;
+  const isNewJob = change.is_job && action === "created";
   return (
     <div>
       <p>
-        <b>{id}</b> {TEXTS[action]} {error}
+        <b>{id}</b> {isNewJob ? "is a new job. It does not run when you apply." : TEXTS[action]}
+        {" "}
+        {error}
         {action === "failed" && <Badge state="blocked">Failed</Badge>}
       </p>
       {action === "updated" && hasDetails && (

@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { COMMANDS } from "../../../../http/api/commands.ts";
+import type { PipelineChange } from "../../../../http/api/contract.ts";
 import { call } from "../../api/client.ts";
 import { messageOf } from "../../api/errors.ts";
 import { Badge, Notice } from "../../components/basics.tsx";
@@ -12,52 +13,48 @@ import { draftOf, setDraft } from "../../state/drafts.ts";
 import { canChange } from "../../state/session.ts";
 import { FIRST_MANIFEST } from "../pipelines/first.tsx";
 import { ChangesPanel } from "./changes.tsx";
+import { FIRST_JOB } from "./first_job.ts";
 import { ManifestEditor } from "./manifest_editor.tsx";
 import { ManualLinks } from "./manual_links.tsx";
 import { TrialPanel } from "./trial.tsx";
+import { type StoredManifest, useManifest } from "./use_manifest.ts";
 import { useValidation, type Validation } from "./use_validation.ts";
 
 export function ApplyPage(): JSX.Element {
-  const pipeline = query.value.get("pipeline") ?? "";
-  const { current, error } = useManifest(pipeline);
+  const job = query.value.get("job");
+  const id = job ?? query.value.get("pipeline") ?? "";
+  const isJob = job !== null || query.value.get("new") === "job";
+  const { stored, error } = useManifest(id, isJob);
+  const draft = isJob && id === "" ? "new job" : `manifest of ${id}`;
   return (
     <>
       <div class="row">
         <h1>Apply a manifest</h1>
         <span class="muted">Nothing changes until you apply.</span>
       </div>
-      {error !== "" && (
-        <Notice state="blocked" title={`${pipeline} can't be edited`}>{error}</Notice>
+      {error !== "" && <Notice state="blocked" title={`${id} can't be edited`}>{error}</Notice>}
+      {stored !== undefined && (
+        <Panels
+          key={draft}
+          draft={draft}
+          stored={stored}
+          example={isJob ? FIRST_JOB : FIRST_MANIFEST}
+        />
       )}
-      {current !== undefined && <Panels key={pipeline} pipeline={pipeline} current={current} />}
     </>
   );
 }
 
-/** The manifest of a pipeline; an example without one. */
-function useManifest(pipeline: string) {
-  const [state, setState] = useState<{ current?: string; error: string }>({ error: "" });
-  useEffect(() => {
-    if (pipeline === "") return setState({ current: "", error: "" });
-    setState({ error: "" });
-    call("GET /api/pipelines/{id}/manifest", { id: pipeline }).then(
-      ({ manifest }) =>
-        setState(
-          manifest === null
-            ? { error: "A manifest can't express it. Use the gRPC interface." }
-            : { current: manifest.trimEnd(), error: "" },
-        ),
-      (error) => setState({ error: messageOf(error) }),
-    );
-  }, [pipeline]);
-  return state;
-}
+type Props = {
+  /** The name of the draft. */
+  readonly draft: string;
+  readonly stored: StoredManifest;
+  /** The text for a new pipeline or job. */
+  readonly example: string;
+};
 
-type Props = { readonly pipeline: string; readonly current: string };
-
-function Panels({ pipeline, current }: Props): JSX.Element {
-  const draft = `manifest of ${pipeline}`;
-  const original = current || FIRST_MANIFEST.trimEnd();
+function Panels({ draft, stored: { current, versions }, example }: Props): JSX.Element {
+  const original = current || example.trimEnd();
   const text = draftOf(draft) ?? original;
   const setText = (value: string) => setDraft(draft, value === original ? undefined : value);
   const [attempts, setAttempts] = useState(0);
@@ -69,15 +66,19 @@ function Panels({ pipeline, current }: Props): JSX.Element {
     if (!isReady) return;
     setFailure("");
     try {
-      const id = await applyManifest(validation);
+      const applied = await applyManifest(validation, versions);
       setDraft(draft);
-      go(addressOf(["pipelines", ...id]));
+      const view = applied.every(({ is_job }) => is_job) ? "jobs" : "pipelines";
+      const ids = applied.length === 1 ? applied.map(({ pipeline_id }) => pipeline_id) : [];
+      go(addressOf([view, ...ids]));
     } catch (error) {
       setFailure(messageOf(error));
       setAttempts(attempts + 1);
     }
   };
   const { errors = [], warnings = [] } = validation ?? {};
+  const changes = validation?.pipelines ?? [];
+  const hasOnlyJobs = changes.length > 0 && changes.every(({ is_job }) => is_job);
   const findings: Finding[] = [
     ...errors,
     ...warnings.map((it) => ({ ...it, isWarning: true })),
@@ -128,7 +129,7 @@ function Panels({ pipeline, current }: Props): JSX.Element {
           onApply={() => void apply()}
         />
       </div>
-      {canChange.value && (
+      {canChange.value && !hasOnlyJobs && (
         <TrialPanel
           validation={validation?.problem === "" && errors.length === 0 ? validation : undefined}
         />
@@ -137,9 +138,13 @@ function Panels({ pipeline, current }: Props): JSX.Element {
   );
 }
 
-/** Returns the id of the pipeline, if it is only one. Throws if any couldn't be applied. */
-async function applyManifest({ manifest, pipelines }: Validation): Promise<string[]> {
-  const versions = Object.fromEntries(pipelines.map((one) => [one.pipeline_id, one.version]));
+/** Throws if any pipeline or job couldn't be applied. */
+async function applyManifest(
+  { manifest, pipelines }: Validation,
+  editedVersions: StoredManifest["versions"],
+): Promise<PipelineChange[]> {
+  const validated = Object.fromEntries(pipelines.map((one) => [one.pipeline_id, one.version]));
+  const versions = { ...validated, ...editedVersions };
   const result = await call("POST /api/manifests/apply", { manifest, versions });
   const problems = [
     ...result.errors.map(({ line, message }) => `line ${line}: ${message}`),
@@ -149,7 +154,7 @@ async function applyManifest({ manifest, pipelines }: Validation): Promise<strin
   if (problems.length > 0) throw new Error(problems.join("; "));
   const done = result.pipelines.map(({ pipeline_id: id, action }) => `${id} is ${action}`);
   report(done.join(", "), COMMANDS.applyManifest());
-  return result.pipelines.length === 1 ? result.pipelines.map((one) => one.pipeline_id) : [];
+  return result.pipelines;
 }
 
 function OpenFile({ onOpen }: { readonly onOpen: (text: string) => void }): JSX.Element {

@@ -27,7 +27,7 @@ export function TrialPanel(
   const [chosen, setChosen] = useState("");
   const [uncalled, setUncalled] = useState<readonly string[]>([]);
   const [given, setGiven] = useState<Readonly<Record<string, string>>>({});
-  const pipelines = validation?.pipelines ?? [];
+  const pipelines = validation?.pipelines.filter(({ is_job }) => !is_job) ?? [];
   const pipeline = pipelines.find((one) => one.pipeline_id === chosen) ?? pipelines[0];
   const [manifest, pipeline_id] = [validation?.manifest, pipeline?.pipeline_id];
   useEffect(() => {

@@ -14,7 +14,7 @@ export function PipelineActions({ pipeline }: { readonly pipeline: Pipeline }): 
   const main = isOff ? enable(id) : isPaused ? resume(id) : pause(id);
   return (
     <div class="row push">
-      <Command command={main.command("")} class="desk" />
+      <Command command={main.command()} class="desk" />
       {isOff || isPaused
         ? <Button label={isOff ? "Enable" : "Resume"} onClick={() => void perform(main)} />
         : <AskButton label="Pause" action={main} />}

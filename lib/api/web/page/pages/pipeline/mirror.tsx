@@ -64,7 +64,7 @@ function reread(id: string): Action {
     text:
       "Its rows are written again, and those that the source does not have are deleted in the sink.",
     button: "Read again",
-    field: { label: "Table", value: "", pattern: ".+" },
+    fields: [{ label: "Table", value: "", pattern: ".+" }],
     command: (table) => COMMANDS.rereadTable({ id, table: table || "TABLE" }),
     run: async (name) => {
       const { table } = await call("POST /api/pipelines/{id}/reread", { id, table: name });

@@ -92,7 +92,7 @@ function resetAction({ source_id, partition, offset }: PartitionOffset): Action 
     text:
       "The source continues behind the record with this offset. With a lower one, records are " +
       "delivered again; with a higher one, those between are skipped.",
-    field: { label: `Offset, now ${offset}`, value: offset, pattern: "\\d{1,20}" },
+    fields: [{ label: `Offset, now ${offset}`, value: offset, pattern: "\\d{1,20}" }],
     button: `Reset ${name}`,
     isRisk: true,
     command: (to) => COMMANDS.resetOffset({ source_id, partition, to }),
