@@ -98,6 +98,21 @@ export function identify(command: Command): string {
     case "count_repeats":
     case "dismiss_notices":
       return `${command.type} ${command.pipelineId}`;
+    case "put_job":
+      return `${command.type} ${command.spec.pipeline.id}`;
+    case "delete_job":
+    case "pause_job":
+    case "dismiss_job_loss":
+    case "start_backfill":
+    case "cancel_run":
+    case "open_run":
+    case "start_attempt":
+    case "renew_attempt":
+    case "end_attempt":
+    case "expire_attempt":
+    case "add_job_letters":
+    case "change_job_letters":
+      return `${command.type} ${command.jobId}`;
     case "create_token":
     case "revoke_token":
       return `${command.type} ${command.name}`;

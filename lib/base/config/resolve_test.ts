@@ -39,6 +39,7 @@ Deno.test("only the node id is required", () => {
       certificateName: undefined,
     },
     buffer: { maxTotalRecords: 100_000, maxPerStage: 10_000, backpressureThreshold: 0.8 },
+    jobs: { maxRuns: 4, leaseMs: 15_000 },
     records: {
       ownerTimeoutSecs: 10,
       balance: true,

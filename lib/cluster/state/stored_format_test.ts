@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { concatBytes, nodeId } from "../../base/mod.ts";
+import type { JobSpec } from "../../model/job/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import type { Command, CommandType, Outcome } from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
@@ -46,6 +47,22 @@ const SPEC = {
   ...FULL_PIPELINE,
   stages: FULL_PIPELINE.stages.slice(0, 1),
   description: "",
+};
+
+const ATTEMPT = { jobId: "j", attemptId: "a" };
+const JOB_SPEC: JobSpec = {
+  pipeline: { ...SPEC, id: "j", stages: [], edges: [], deadLetter: undefined },
+  settings: {
+    schedule: { cron: "c", timeZone: "z" },
+    after: [],
+    retries: 1,
+    backoffMs: 2,
+    timeoutMs: 3,
+    memoryBytes: 4,
+    lateMs: 5,
+    continues: undefined,
+  },
+  traits: { continues: true, usesPeriod: true, replaces: false, isRepeatable: true },
 };
 
 const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly type: Type }> } = {
@@ -224,6 +241,61 @@ const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly ty
   },
   revoke_token: { type: "revoke_token", name: "ci" },
   raise_feature_version: { type: "raise_feature_version", version: 1 },
+  put_job: { type: "put_job", spec: JOB_SPEC, expectedVersion: 2 },
+  delete_job: { type: "delete_job", jobId: "j", expectedVersion: undefined },
+  pause_job: { type: "pause_job", jobId: "j", isPaused: true },
+  dismiss_job_loss: { type: "dismiss_job_loss", jobId: "j", upTo: 3 },
+  start_backfill: { type: "start_backfill", jobId: "j", range: { start: 1, end: 2 } },
+  cancel_run: { type: "cancel_run", jobId: "j", number: 3 },
+  open_run: {
+    type: "open_run",
+    jobId: "j",
+    version: 1,
+    lastRunNumber: 0,
+    trigger: "schedule",
+    slot: 5_000,
+    period: { start: 3, end: 4 },
+    skipped: { first: 5, last: 6, count: 7 },
+    isFromStart: true,
+  },
+  start_attempt: {
+    type: "start_attempt",
+    ...ATTEMPT,
+    version: 1,
+    number: 2,
+    attempts: 0,
+    nodeId: nodeId(4),
+    leaseMs: 5,
+  },
+  renew_attempt: { type: "renew_attempt", ...ATTEMPT, finished: 1, share: 0.5, log: "l" },
+  end_attempt: {
+    type: "end_attempt",
+    ...ATTEMPT,
+    ending: "incorrect",
+    mayHaveWritten: true,
+    report: {
+      finished: 1,
+      share: undefined,
+      delivered: 2,
+      filtered: 3,
+      dead: 4,
+      tables: [{ name: "t", action: "new", rows: 5, dead: 6, cursor: "c" }],
+      error: "e",
+      cause: "c",
+      log: "l",
+    },
+    upload: { uploadId: "u", parts: 1 },
+    isKeptOnNode: false,
+    removedLetters: [7],
+  },
+  expire_attempt: { type: "expire_attempt", ...ATTEMPT, renewals: 1 },
+  add_job_letters: { type: "add_job_letters", ...ATTEMPT, letterCount: 0, lines: ["l"] },
+  change_job_letters: {
+    type: "change_job_letters",
+    jobId: "j",
+    discarded: [2],
+    replayed: [{ number: 1, line: "m" }],
+  },
 };
 
 /** The encoded records, without version and time. */
@@ -290,6 +362,20 @@ const COMMAND_BYTES: Readonly<Record<CommandType, string>> = {
   create_token: "963ca263690191a76f72646572732aa168cd03e8",
   revoke_token: "923da26369",
   raise_feature_version: "924601",
+  put_job:
+    "9364939198a16aa64f7264657273a09090c392a56f776e6572a464617461c09892a163a17a900102030405c094c3c3c2c302",
+  delete_job: "9365a16ac0",
+  pause_job: "9366a16ac3",
+  dismiss_job_loss: "9367a16a03",
+  start_backfill: "9368a16a920102",
+  cancel_run: "9369a16a03",
+  open_run: "996aa16a010000cd138892030493050607c3",
+  start_attempt: "986ba16aa1610102000405",
+  renew_attempt: "966ca16aa16101cb3fe0000000000000a16c",
+  end_attempt: "996da16aa16102c39901c00203049195a174a36e65770506a163a165a163a16c92a17501c29107",
+  expire_attempt: "946ea16aa16101",
+  add_job_letters: "956fa16aa1610091a16c",
+  change_job_letters: "9470a16a9102919201a16d",
 };
 
 const GLOBAL = { partition: 1, position: 2n, timestamp: TIMESTAMP };
@@ -414,6 +500,26 @@ Deno.test("the encoding of the removal of a node that never started is stable", 
   replica.apply(command);
   const snapshot = concatBytes([...encodeSnapshot(replica.state.freeze(), 1_000)]);
   assert.match(hexOf(snapshot), /00000003921802/);
+});
+
+Deno.test("the snapshot of a job is stable", () => {
+  const replica = new Replica();
+  const commands: Command[] = [
+    { ...COMMANDS.put_job, expectedVersion: 0 },
+    COMMANDS.open_run,
+    COMMANDS.start_attempt,
+    COMMANDS.add_job_letters,
+    { ...COMMANDS.stage_checkpoint, part: 0 },
+    COMMANDS.end_attempt,
+    COMMANDS.start_backfill,
+    COMMANDS.change_job_letters,
+  ];
+  for (const command of commands) assert.ok(replica.apply(command).outcome.ok, command.type);
+  const snapshot = concatBytes([...encodeSnapshot(replica.state.freeze(), 1_000)]);
+  assert.equal(
+    hexOf(snapshot),
+    "0100000006930008cd03e800000009954701a16d92030408000000069248c4020102000000bfdc001446939198a16aa64f7264657273a09090c392a56f776e6572a464617461c09892a163a17a900102030405c094c3c3c2c301cd03e801c2cd1388cd1388040192010202c092dc00110100070592030493050607c302cd03e8c0cd03e8c00000c0c29900c000000090a0a0a0dc0011020004cd1388920304c0c302cd03e8cd03e8cd03e8040100c0c29901c00203049195a174a36e65770506a163a165a163a16c95020406cd03e8a163c095020406cd03e8a16391930304c20193c0a00400000003920303",
+  );
 });
 
 Deno.test("the encoding of every kind of outcome is stable", () => {
