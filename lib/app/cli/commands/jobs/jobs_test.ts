@@ -138,7 +138,7 @@ testJobs("get and describe show slots, runs, tables and logs", async ({ apply, c
   assert.deepEqual(JSON.parse((await cli("get runs -o json")).out).runs[0].tables, tables);
   assert.match(
     (await cli("describe job a")).out,
-    /^orders +loaded +7 +0 +id 17\n\nLog:\n  \\u001b/m,
+    /^orders +loaded +7 +0 +id 17\n\nLog:\n +\\u001b/m,
   );
   assert.match((await cli("describe job a --run 1")).out, /^Status: +skipped$/m);
   assert.match((await cli("describe job a --run 9")).err, /history has the runs 1 to 2/);

@@ -57,13 +57,13 @@ async function runBackfill(
   if (!announce(requested, invocation, io)) return EXIT.ok;
   const { range, last_run: lastNumber } = requested;
   let worst: number = EXIT.ok;
-  let last: LoggedRun | undefined;
+  let isCancelled = true;
   for await (const run of new RunFollower(client, id, io).followBackfill(range, lastNumber)) {
     if (run !== undefined) printItem(io, invocation, run, () => formatResult(run));
     worst = worseOf(worst, judge(run, io));
-    last = run;
+    isCancelled = run !== undefined && run.period?.end !== range.end;
   }
-  if (last?.period?.end === range.end) return worst;
+  if (!isCancelled) return worst;
   io.err(`the backfill of job ${id} was cancelled before its last period\n`);
   return EXIT.failure;
 }
