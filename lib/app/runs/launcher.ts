@@ -1,6 +1,6 @@
 /**
- * Starts the processes of runs. A Worker keeps the permissions that its creator had, so the main thread can give up
- * that to run programs. The Worker gets its one command before that, and takes no other.
+ * Starts the processes of runs. A Worker keeps the permission to run programs, so the main thread can give
+ * it up. The Worker gets its one command before that, and takes no other.
  */
 
 /** The only argument of the process of a run. */
@@ -51,6 +51,8 @@ export function openLauncher(denoArgs: readonly string[]): Launcher {
   const source = `(${serveLaunches})(${JSON.stringify(program)})`;
   const worker = new Worker(URL.createObjectURL(new Blob([source], { type: "text/javascript" })), {
     type: "module",
+    // Without permissions of its own, a Worker shares those of the main thread, and loses them with it.
+    deno: { permissions: { run: true } },
   });
   const listeners = new Map<number, ChildListener>();
   const send = (request: Request): void => worker.postMessage(request);

@@ -105,6 +105,8 @@ export const ORDINARY_WORDS: readonly string[] = [
 
 /** Shared files that may contain the name of a step, or a part of it. */
 export const NAMED_STEPS: Readonly<Record<string, string>> = {
+  // An option of `Deno.Command`.
+  "lib/app/runs/launcher.ts": "stdout",
   // The name of a folder in existing data directories.
   "lib/engine/keys/job_keys.ts": "dedupe",
   // The HTTP API has no traits. A test of the catalog ties this suffix to the capability `changes`.
