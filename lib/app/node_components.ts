@@ -44,6 +44,7 @@ import {
   warnOfStateSize,
 } from "../cluster/node/mod.ts";
 import type { Components } from "./components.ts";
+import { AllDeadLetters } from "./job_letters/mod.ts";
 import { openNodeAccess } from "./node_access.ts";
 import { createPostRoutes, startHttp } from "./node_http.ts";
 import { startScheduler } from "./node_jobs.ts";
@@ -288,6 +289,7 @@ export async function start(
   if (!isWorker) metrics.attach({ problems: { clusterId, listProblems } });
   components.notifier?.attach({ plane, clusterId, listProblems });
   components.stopDeletingOffsets = deleteAbandonedOffsets({ ...parts, offsets });
+  const deadLetters = new AllDeadLetters(parts, clusterRecords);
   components.grpc = await startGrpcServer({
     ...parts,
     listenAddr: node.listenAddr.hostPort,
@@ -302,8 +304,8 @@ export async function start(
     intake: components.records.pushes,
     progress: clusterRecords.progress,
     problems,
-    deadRecords: clusterRecords.deadLetters,
-    search: clusterRecords.search,
+    deadRecords: deadLetters,
+    search: deadLetters,
     taps: clusterRecords,
     history: clusterRecords,
     offsets: clusterRecords.offsets,

@@ -17,7 +17,7 @@ export {
   CREDIT_TTL_MS,
   type CreditPriority,
 } from "./buffer/mod.ts";
-export type { ClusterDeadLetters } from "./all_nodes/cluster_dead_letters.ts";
+export { type ClusterDeadLetters, compareReasons } from "./all_nodes/cluster_dead_letters.ts";
 export type { ClusterOffsets } from "./all_nodes/cluster_offsets.ts";
 export type {
   LedgerReport,
@@ -26,7 +26,7 @@ export type {
   SummaryReport,
 } from "./all_nodes/cluster_progress.ts";
 export type { ClusterRecords } from "./all_nodes/cluster_records.ts";
-export type { ClusterSearch } from "./all_nodes/cluster_search.ts";
+export { type ClusterSearch, encodeSearchResult } from "./all_nodes/cluster_search.ts";
 export type { NodeUsage } from "./all_nodes/messages.ts";
 export type {
   PipelineSummary,
@@ -36,7 +36,21 @@ export type {
 export { findMissingRecords, lagOf, type MissingRecords } from "./all_nodes/pipeline_summary.ts";
 export type { HeldPartition } from "./all_nodes/stranded_partitions.ts";
 export type { Balancer } from "./balance/balancer.ts";
-export { encodeDeadRecord } from "./dead_letters/dead_letter_reader.ts";
+export {
+  type DeadLetterFilter,
+  DeadLetterReader,
+  encodeDeadRecord,
+  keyOf as keyOfDeadLetter,
+  select as selectDeadLetter,
+} from "./dead_letters/dead_letter_reader.ts";
+export type {
+  DeadLetterChange,
+  DeadLetterRange,
+  ReasonCount,
+} from "./dead_letters/dead_letter_manager.ts";
+export { DeadLetterSearch } from "./dead_letters/dead_letter_search.ts";
+export { decodeCursor, encodeCursor, encodeResponse } from "./all_nodes/dead_letter_pages.ts";
+export { compileWhere } from "./search/record_search.ts";
 export { reasonOf } from "./dead_letters/reason.ts";
 export { RecordSelection, type SelectedRecord } from "./dead_letters/record_selection.ts";
 export { toPart } from "./dispatch/describe_part.ts";
@@ -65,6 +79,7 @@ export { ServiceCallError } from "./services/service_call_error.ts";
 export { cleanUpSource } from "./sources/clean_up.ts";
 export { SourceManager } from "./sources/source_manager.ts";
 export { RecordRouter, type RecordRouterOptions } from "./record_router.ts";
+export { withRecordId } from "./wire/record.ts";
 export { decodeBatch, type RecordBatch } from "./wire/record_batch.ts";
 export { decodeRecordId, encodeFullRecordId, encodeRecordId } from "../model/record/mod.ts";
 export type { ClusterProblems } from "./all_nodes/cluster_problems.ts";

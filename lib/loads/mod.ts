@@ -9,7 +9,8 @@
 export { DeadLetters, drainDeadLetters } from "./job/dead_letters.ts";
 export { Faults } from "./job/faults.ts";
 export type * from "./job/job.ts";
-export { findListedSource, isDatabase, readsKeysAgain } from "./job/loaded_source.ts";
+export { judgeReplay } from "./job/judge_replay.ts";
+export { findListedSource, isDatabase } from "./job/loaded_source.ts";
 export * from "./job/problems.ts";
 export { findEntry } from "./job/reject_place.ts";
 export { drop, dropWaiting, takeWaiting } from "./job/waiting.ts";

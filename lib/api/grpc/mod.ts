@@ -16,3 +16,4 @@ export type { CallReport, MetricValues, PipelineProgress } from "./rpc/handler_c
 export type { ClientMethod, GrpcCaller, LocalCallOptions, LocalCalls } from "./rpc/local_calls.ts";
 export { type GrpcServer, startGrpcServer } from "./server.ts";
 export { WaitingNotice } from "./waiting_notice.ts";
+export type { SearchAccess } from "./records/search.ts";

@@ -4,17 +4,15 @@ import { cp } from "node:fs/promises";
 import { createProblem, FatalError } from "../../base/mod.ts";
 import { basename } from "../../base/paths/mod.ts";
 import { FILE_NAMES } from "../../cluster/storage/mod.ts";
-import { findReplayHazard } from "../../engine/catalog/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { JobKeys } from "../../engine/mod.ts";
 import {
   drainDeadLetters,
   Faults,
-  findListedSource,
   findLoadedWarnings,
   type JobInput,
-  readsKeysAgain,
+  judgeReplay,
   readState,
   statePathOf,
   type Warn,
@@ -91,14 +89,11 @@ async function openReplay(
   warn: Warn,
 ): Promise<Replay | undefined> {
   for (const spec of node.specs) {
-    const sources = node.dataDir
-      ? spec.stages.flatMap((it) => findListedSource(spec, it) ?? [])
-      : [];
-    if (sources.some((it) => readsKeysAgain(node.specs, it))) return undefined;
-    const text = findReplayHazard(spec, sources.some(({ lendsKeys }) => lendsKeys));
-    if (text === undefined || isForced) continue;
+    const { readsSource, hazard } = judgeReplay(node.specs, spec, node.dataDir !== undefined);
+    if (readsSource) return undefined;
+    if (hazard === undefined || isForced) continue;
     throw new FatalError(
-      `${text}; remove the dead letters whose key has had a later record, then add --force`,
+      `${hazard}; remove the dead letters whose key has had a later record, then add --force`,
     );
   }
   return await Replay.open(node, read, warn);

@@ -173,7 +173,7 @@ export class ClusterDeadLetters {
 }
 
 /** By pipeline and stage; the most frequent reason comes first. */
-function compareReasons(a: ReasonCount, b: ReasonCount): number {
+export function compareReasons(a: ReasonCount, b: ReasonCount): number {
   if (a.pipelineId !== b.pipelineId) return a.pipelineId < b.pipelineId ? -1 : 1;
   if (a.stageId !== b.stageId) return a.stageId < b.stageId ? -1 : 1;
   return b.count - a.count || (a.reason < b.reason ? -1 : 1);

@@ -46,7 +46,7 @@ export class ClusterSearch {
     compileWhere(query.where);
     const [first, after, end = null] = cursor === "" ? [0, null] : decodeCursor(cursor);
     const [id, nextId] = (await this.calls.nodeIds(false)).filter((id) => id >= first);
-    if (id === undefined) return encodeResult(NOTHING, "", []);
+    if (id === undefined) return encodeSearchResult(NOTHING, "", []);
     const range = id === first ? { after, end, limit } : { after: null, end: null, limit };
     const [result, unreachable] = await this.#searchNode(id, query, range, options);
     const next = result.next !== undefined
@@ -54,7 +54,7 @@ export class ClusterSearch {
       : nextId === undefined
       ? ""
       : encodeCursor([nextId, null]);
-    return encodeResult(result, next, unreachable);
+    return encodeSearchResult(result, next, unreachable);
   }
 
   async #searchNode(
@@ -120,7 +120,12 @@ export class ClusterSearch {
   }
 }
 
-function encodeResult(result: SearchResult, next: string, unreachable: readonly NodeId[]): Buffer {
+/** `router.SearchDeadRecordsResponse`. */
+export function encodeSearchResult(
+  result: SearchResult,
+  next: string,
+  unreachable: readonly NodeId[],
+): Buffer {
   const writer = new ProtobufWriter();
   for (const record of result.records) writer.bytes(1, Buffer.from(record, "base64"));
   writer.string(2, next);

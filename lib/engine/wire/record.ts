@@ -85,6 +85,14 @@ export function changeRecord(record: Uint8Array, changes: Uint8Array): Buffer {
   return writer.finish();
 }
 
+/** Returns the record with another encoded `common.RecordId`. */
+export function withRecordId(record: Uint8Array, id: Uint8Array): Buffer {
+  const writer = new ProtobufWriter(record.length + id.length);
+  writer.bytes(1, id);
+  for (const { tag, bytes } of fieldsOf(record)) if (tag !== ID) writer.append(bytes);
+  return writer.finish();
+}
+
 /** Every field with its tag. */
 function* fieldsOf(message: Uint8Array): Generator<{ tag: number; bytes: Uint8Array }> {
   const reader = new ProtobufReader(message);

@@ -61,6 +61,27 @@ export const APP: Layers = {
       "app/migration",
     ],
   }),
+  "app/rejects": impure({
+    purpose: "Reads and corrects the lines in which jobs keep their dead letters",
+    folders: ["base", "base/protobuf", "model/record", "loads", "api/operations"],
+    packages: ["node:buffer", "zod"],
+  }),
+  "app/job_letters": impure({
+    purpose: "Serves the dead letters of scheduled jobs beside those of pipelines",
+    folders: [
+      "base",
+      "model/record",
+      "cluster/node",
+      "cluster/state",
+      "cluster/storage",
+      "engine",
+      "engine/catalog",
+      "loads",
+      "api/grpc",
+      "app/rejects",
+    ],
+    packages: ["node:buffer"],
+  }),
   "app/cli": impure({
     purpose: "Subcommands for operators, clients of the public gRPC interface",
     folders: [
@@ -94,6 +115,7 @@ export const APP: Layers = {
       "app/doctor",
       "app/migration",
       "app/jobs",
+      "app/rejects",
       "app/restore",
     ],
     packages: [
@@ -123,7 +145,7 @@ export const APP: Layers = {
       },
       dead_letters: {
         purpose: "Reading, correcting and replaying dead letters",
-        folders: ["output", "pipelines", "records"],
+        folders: ["output", "pipelines", "records", "runs"],
       },
       jobs: {
         purpose: "Runs a job, and shows its progress and dead letters",

@@ -56,6 +56,8 @@ export function toJobStatus(
     backfill: toWirePeriod(job, findUnfinishedBackfill(job)),
     last_run: last === undefined ? null : { ...toWireRun(job, last, view), tables: [] },
     dead_letters: job.letters.length,
+    replays_waiting:
+      job.letters.filter(({ replayRevision }) => replayRevision !== undefined).length,
     recent_runs: runs.slice(Math.max(0, runs.length - recentCount))
       .map((run) => ({ number: run.number, status: run.status, subject: describeRun(job, run) })),
   };

@@ -1,7 +1,7 @@
 import type { Buffer } from "node:buffer";
 import * as z from "zod";
 import type { Record as WireRecord } from "../../../../proto/gen/conveyor_etl/common/Record.ts";
-import { EXPORTED_RECORD, toBytes } from "./exported_record.ts";
+import { EXPORTED_RECORD, toBytes } from "../../rejects/mod.ts";
 import { CommandError } from "../errors.ts";
 import { formatCount } from "../output/format.ts";
 import { parseJson } from "../records/payload.ts";

@@ -4,6 +4,7 @@ import type { ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
 import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { formatRecordId, indexByIds } from "../../../api/operations/mod.ts";
+import { findJob } from "../../../api/operations/find_job.ts";
 import type { Selection } from "./selection.ts";
 
 /** Reads dead letters page by page. Throws CommandError at the end if some can be missing, and at once if payloads are needed but hidden. */
@@ -60,14 +61,16 @@ export async function checkFound(
 ): Promise<void> {
   if (count > 0) return;
   const pipeline = await findPipeline(client, pipeline_id);
-  if (pipeline === undefined) throw pipelineNotFound(pipeline_id);
-  const stages = pipeline.config?.stages.map(({ id }) => id) ?? [];
+  const job = pipeline === undefined ? await findJob(client, pipeline_id) : undefined;
+  if (pipeline === undefined && job === undefined) throw pipelineNotFound(pipeline_id);
+  const kind = job === undefined ? "pipeline" : "job";
+  const stages = (pipeline?.config ?? job?.config?.pipeline)?.stages.map(({ id }) => id) ?? [];
   if (stage_id !== "" && !stages.includes(stage_id)) {
     throw new CommandError(
-      `pipeline "${pipeline_id}" has no stage "${stage_id}"; its stages are ${stages.join(", ")}`,
+      `${kind} "${pipeline_id}" has no stage "${stage_id}"; its stages are ${stages.join(", ")}`,
     );
   }
   if (ids.length === 0) return;
   const names = ids.map(({ id, checksum }) => formatRecordId(id, checksum)).join(", ");
-  throw new CommandError(`no dead letter of pipeline ${pipeline_id}: ${names}`);
+  throw new CommandError(`no dead letter of ${kind} ${pipeline_id}: ${names}`);
 }

@@ -1,6 +1,8 @@
 import { status as Code } from "@grpc/grpc-js";
 import type { ReplayDeadRecordsRequest } from "../../../../proto/gen/conveyor_etl/router/ReplayDeadRecordsRequest.ts";
 import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
+import type { JobStatus__Output } from "../../../../proto/gen/conveyor_etl/job/JobStatus.ts";
+import { findJob } from "../../../api/operations/find_job.ts";
 import { CLI_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
@@ -10,6 +12,7 @@ import { formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { ProgressLine } from "../output/progress.ts";
+import { awaitJobReplay } from "./job_replay.ts";
 import type { Search } from "./search.ts";
 
 export type ReplayResult = {
@@ -45,6 +48,8 @@ export class Replay {
     total: number | undefined,
   ): Promise<ReplayResult> {
     try {
+      const job = (await findJob(this.client, this.pipelineId))?.status;
+      if (job) return await this.#replayJob(job, requests, total);
       const before = await this.#status();
       const records = total ?? Object.values(before.stage_statuses)
         .reduce((sum, { records_dead }) => sum + Number(records_dead), 0);
@@ -53,6 +58,18 @@ export class Replay {
     } finally {
       this.#progress.clear();
     }
+  }
+
+  async #replayJob(
+    before: JobStatus__Output,
+    requests: readonly ReplayDeadRecordsRequest[],
+    total: number | undefined,
+  ): Promise<ReplayResult> {
+    for (const request of requests) await this.#send(request, total ?? before.dead_letters);
+    const replayed = this.#replayed;
+    this.#progress.clear();
+    const failed = replayed === 0 ? 0 : await awaitJobReplay(this.client, before, this.io);
+    return { replayed, failed, waiting: 0, blockedBy: "", unreachable: this.#unreachable };
   }
 
   async #send(request: ReplayDeadRecordsRequest, total: number): Promise<void> {

@@ -20,7 +20,7 @@ function formatDeadLetter(
   const rows = [
     ["Record", formatRecordId(record?.id)],
     ["Stage", stage_id],
-    ["Node", node_id],
+    ["Node", node_id === "0" ? "all" : node_id],
     ["Reason", error],
     ["Attempts", String(attempts)],
     ["Failed at", formatTime(failed_at)],

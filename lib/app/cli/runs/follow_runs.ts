@@ -2,6 +2,7 @@
 import { status as Code } from "@grpc/grpc-js";
 import { CLI_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
+import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { ignoreNotFound } from "../../../api/operations/find_job.ts";
 import type { JobData, PeriodData, RunData } from "../../../api/table/mod.ts";
 import { CallError, type ClusterClient, NoNodeError } from "../client.ts";
@@ -61,6 +62,27 @@ export class RunFollower {
       if (run !== undefined && run.trigger !== "backfill") continue;
       yield run;
       if (run?.status === "cancelled" || run?.period?.end === range.end) return;
+    }
+  }
+
+  /** Yields each run after `lastNumber` that replays dead letters, until none waits for a replay. */
+  async *followReplays(lastNumber: number): AsyncGenerator<LoggedRun | undefined> {
+    const request = { job_id: this.jobId };
+    for (let number = lastNumber + 1;;) {
+      const { status } = await this.#retry(() =>
+        this.client.call(loadProtos().jobs.GetJob, request)
+      );
+      const last = status?.last_run;
+      const isWaiting = (status?.replays_waiting ?? 0) > 0;
+      if (!last || last.number < number) {
+        if (!isWaiting) return;
+        await sleep(this.io.timers, CLI_LIMITS.runPollMs);
+        continue;
+      }
+      // A run that follows the replay can take hours.
+      if (!isWaiting && last.number === number && last.trigger !== "replay") return;
+      const run = await this.awaitRun(number++);
+      if (run === undefined || run.trigger === "replay") yield run;
     }
   }
 

@@ -58,6 +58,10 @@ export interface JobStatus {
    * The oldest first.
    */
   "recent_runs"?: (_conveyor_etl_job_RunMark)[];
+  /**
+   * The dead letters whose replay is requested and has not ended.
+   */
+  "replays_waiting"?: number;
 }
 
 export interface JobStatus__Output {
@@ -93,4 +97,8 @@ export interface JobStatus__Output {
    * The oldest first.
    */
   "recent_runs": (_conveyor_etl_job_RunMark__Output)[];
+  /**
+   * The dead letters whose replay is requested and has not ended.
+   */
+  "replays_waiting": number;
 }

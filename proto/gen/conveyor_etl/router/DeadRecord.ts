@@ -18,7 +18,7 @@ export interface DeadRecord {
   "attempts"?: number;
   "failed_at"?: _google_protobuf_Timestamp | null;
   /**
-   * Node that stores the record.
+   * Node that stores the record. 0 for a dead letter of a job, which all nodes have.
    */
   "node_id"?: number | string | Long;
 }
@@ -31,7 +31,7 @@ export interface DeadRecord__Output {
   "attempts": number;
   "failed_at": _google_protobuf_Timestamp__Output | null;
   /**
-   * Node that stores the record.
+   * Node that stores the record. 0 for a dead letter of a job, which all nodes have.
    */
   "node_id": string;
 }

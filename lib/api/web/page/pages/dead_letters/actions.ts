@@ -36,6 +36,9 @@ export function replayAction(letter: DeadLetter, corrected: string | undefined):
       );
       finish(letter, replayed, unreachable_nodes);
       if (replayed === 0) throw new Error(`${id} was replayed or discarded before`);
+      if (isOfJob(letter)) {
+        return `${id} is replayed by a run of ${pipeline_id}, and listed until then`;
+      }
       return `${id} was sent to ${stage_id} again`;
     },
   };
@@ -59,6 +62,11 @@ export function discardAction(letter: DeadLetter): Action {
       return `${id} is discarded`;
     },
   };
+}
+
+/** The cluster keeps the dead letters of a job, so they name no node. */
+function isOfJob({ node_id }: DeadLetter): boolean {
+  return node_id === 0;
 }
 
 /** Opens the next one. Throws if the letter may be on a node that doesn't respond. */

@@ -33,7 +33,7 @@ export function Filters({ reasons, pipeline, selected, search }: Props): JSX.Ele
     <section class="panel filters" aria-label="Filter">
       <header>
         <Choose
-          label="Pipeline"
+          label="Pipeline or job"
           value={pipeline}
           choices={choicesOf(reasons, "pipeline_id")}
           onChange={(value) => setQuery({ pipeline: value, at: undefined, reason: undefined })}

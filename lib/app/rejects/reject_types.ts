@@ -1,11 +1,6 @@
 /** The field `types` in a line of `--rejects`: the shape of its record. */
 import * as z from "zod";
-import {
-  type Field,
-  type FieldType,
-  fromStoredShape,
-  type Shape,
-} from "../../../model/record/mod.ts";
+import { type Field, type FieldType, fromStoredShape, type Shape } from "../../model/record/mod.ts";
 
 const TYPE: z.ZodType<FieldType> = z.lazy(() =>
   z.discriminatedUnion("kind", [
