@@ -107,7 +107,8 @@ export class JobLetters extends DeadLetterReader {
 /** `dead replay --from` also sends the lines that were not edited. */
 function isCorrected({ stored: { payload }, record }: Selected): boolean {
   if (payload === undefined || record === payload) return false;
-  const [before, after] = [new StepRecord(payload), new StepRecord(record)];
+  const before = new StepRecord(payload);
+  const after = new StepRecord(record);
   return !equalBytes(before.payload, after.payload) || !equalBytes(before.key, after.key) ||
     before.recordType !== after.recordType ||
     after.metadata.entries().some(([name, value]) => before.metadata.get(name) !== value);

@@ -58,7 +58,8 @@ export class JobLetterStore {
 
 /** Returns how many of the sorted letters have a number up to `number`. */
 function countUpTo(letters: readonly JobLetter[], number: number): number {
-  let [low, high] = [0, letters.length];
+  let low = 0;
+  let high = letters.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (letters[middle]!.number <= number) low = middle + 1;
