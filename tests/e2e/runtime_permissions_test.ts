@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { RUN_ARGUMENT } from "../../lib/app/runs/launcher.ts";
 import { runDeno } from "../support/nodes.ts";
 
 const REPORT = `addEventListener("unload", () => console.log(
@@ -7,7 +8,8 @@ const REPORT = `addEventListener("unload", () => console.log(
 
 Deno.test("the program gives up native code, imports and, except for register, other programs", async () => {
   const preload = `--preload=data:text/javascript;base64,${btoa(REPORT)}`;
-  for (const [command, kept] of [["run", "[]"], ["register", '[ "run" ]']] as const) {
+  const commands = [["run", "[]"], [RUN_ARGUMENT, "[]"], ["register", '[ "run" ]']] as const;
+  for (const [command, kept] of commands) {
     const { stdout, stderr } = await runDeno([
       "run",
       "--allow-all",

@@ -15,6 +15,7 @@ import { PROTOS, runCommand, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
 import { assertManual } from "./manual.ts";
 import { assertNotices } from "./notices.ts";
+import { assertRunsJob, writeScheduledJob } from "./scheduled_run.ts";
 import { fetchStandIn, STAND_IN_TARGET } from "./stand_in.ts";
 
 /** The binary under test if `deno compile` made it, or else one on the stand-in runtime. */
@@ -36,7 +37,7 @@ async function compiledBinary(dir: string): Promise<string> {
   return output;
 }
 
-Deno.test("a binary of deno compile has the templates, the page and the protobuf files", () =>
+Deno.test("a binary of deno compile has the templates, the page and the protobuf files, and runs a job", () =>
   withTempDir(async (dir) => {
     const binary = await compiledBinary(dir);
     const created = await runCommand([binary, "new", "sink", "store"], { cwd: dir });
@@ -52,6 +53,11 @@ Deno.test("a binary of deno compile has the templates, the page and the protobuf
     assertNotices(await runCommand([binary, "licenses"], { cwd: dir }));
     await assertManual((...args) => runCommand([binary, ...args], { cwd: dir }));
     const program = { command: [binary], cwd: dir };
+    await writeScheduledJob(join(dir, "scheduled"));
+    // The stand-in runtime crashes when a node checks its HTTP port, which comes before a run ends.
+    const flags = ["--pipelines=scheduled", "--http-addr", ""];
+    await using scheduler = NodeProcess.start({ dataDir: "scheduler", program, flags });
+    await assertRunsJob(scheduler);
     await using node = NodeProcess.start({ dataDir: "data", program });
     const { http } = await node.event("serving");
     assert.match(await (await fetch(`http://${http}/`)).text(), /app\.js/);

@@ -14,6 +14,7 @@ import { freeAddress } from "../../scripts/ports.ts";
 import { registerRequest } from "../support/requests.ts";
 import { assertManual } from "./manual.ts";
 import { assertNotices } from "./notices.ts";
+import { RUN_ENDED, writeScheduledJob } from "./scheduled_run.ts";
 
 const LICENSES = {
   "LICENSE": /Apache License/,
@@ -32,12 +33,15 @@ function runContainer(image: Image, data: string, args: readonly string[]): Prom
   });
 }
 
+/** Resolves with the first line of the node's log that contains `text`. */
+type AwaitLine = (text: string) => Promise<string>;
+
 /** Runs a node in a container while `body` runs, and stops it with SIGTERM. */
 function withContainer(
   image: Image,
   data: string,
   args: readonly string[],
-  body: () => Promise<void>,
+  body: (awaitLine: AwaitLine) => Promise<void>,
 ): Promise<void> {
   return withTempDir(async (folder) => {
     await writeBundle(folder, image, data, ["--node-id=1", "--http-addr=127.0.0.1:0", ...args]);
@@ -50,11 +54,16 @@ function withContainer(
       if (value !== undefined) lines.push(value);
       return !done;
     };
-    try {
-      while (!lines.some((line) => line.includes("serving"))) {
+    const awaitLine: AwaitLine = async (text) => {
+      for (;;) {
+        const found = lines.find((line) => line.includes(text));
+        if (found !== undefined) return found;
         assert.ok(await next(), lines.join("\n"));
       }
-      await body();
+    };
+    try {
+      await awaitLine("serving");
+      await body(awaitLine);
     } finally {
       child.kill("SIGTERM");
       while (await next());
@@ -81,11 +90,18 @@ async function testContainer(image: Image): Promise<void> {
       assert.deepEqual([code, stdout], [0, `${address}: serving\n`]);
     });
     // A new container continues with the data in the volume.
-    await withContainer(image, data, args, async () => {
-      using client = new GrpcClient(address);
-      const { services } = await client.call(PROTOS.registry.ListServices, {});
-      assert.deepEqual(services.map(({ identity }) => identity?.service_id), ["a"]);
-    });
+    await writeScheduledJob(join(data, "scheduled"));
+    await withContainer(
+      image,
+      data,
+      [...args, "--pipelines=/data/scheduled"],
+      async (awaitLine) => {
+        assert.match(await awaitLine(RUN_ENDED), /succeeded/);
+        using client = new GrpcClient(address);
+        const { services } = await client.call(PROTOS.registry.ListServices, {});
+        assert.deepEqual(services.map(({ identity }) => identity?.service_id), ["a"]);
+      },
+    );
   });
 }
 

@@ -8,6 +8,7 @@ import { runCommand } from "../support/nodes.ts";
 import { until } from "../support/until.ts";
 import { assertManual } from "./manual.ts";
 import { assertNotices } from "./notices.ts";
+import { assertRunsJob, writeScheduledJob } from "./scheduled_run.ts";
 
 export type Installation = {
   readonly command: readonly string[];
@@ -76,4 +77,8 @@ export async function checkUsage({ command, name, cwd, env }: Installation): Pro
   assert.match(listed.stdout, /^orders /m, listed.stderr);
   const { code, errors } = await secure.stop("SIGTERM");
   assert.deepEqual([code, errors], [0, ""]);
+
+  await writeScheduledJob(join(cwd, "scheduled"));
+  await using scheduler = start("run", "--pipelines=scheduled");
+  await assertRunsJob(scheduler);
 }

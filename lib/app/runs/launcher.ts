@@ -47,9 +47,9 @@ export function openLauncher(denoArgs: readonly string[]): Launcher {
     args: [...denoArgs, RUN_ARGUMENT],
     v8Flags: Deno.env.get("DENO_V8_FLAGS") ?? "",
   };
-  // A module of its own would have to be found in each distribution.
+  // A module of its own would have to be found in each distribution, and a compiled binary loads no blob.
   const source = `(${serveLaunches})(${JSON.stringify(program)})`;
-  const worker = new Worker(URL.createObjectURL(new Blob([source], { type: "text/javascript" })), {
+  const worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
     type: "module",
     // Without permissions of its own, a Worker shares those of the main thread, and loses them with it.
     deno: { permissions: { run: true } },
