@@ -113,6 +113,8 @@ spec:
             - { name: CONVEYOR_HTTP__LISTEN_ADDR, value: "0.0.0.0:9090" }
             - { name: CONVEYOR_NODE__DATA_DIR, value: /data/node }
             - { name: CONVEYOR_LOG__FORMAT, value: json }
+            # A run of a job can take 1 GiB of the memory limit. Raise both together.
+            - { name: CONVEYOR_JOBS__MAX_RUNS, value: "1" }
             - { name: CONVEYOR_TLS__CERT, value: /tls/tls.crt }
             - { name: CONVEYOR_TLS__KEY, value: /tls/tls.key }
             - { name: CONVEYOR_TLS__CA, value: /tls/ca.crt }
