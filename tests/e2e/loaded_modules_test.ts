@@ -36,6 +36,8 @@ Deno.test("a job on files loads only these packages and folders", () =>
       "@grpc/grpc-js",
       "@marcbachmann/cel-js",
       "@msgpack/msgpack",
+      // The rules of the replicated state import `model/job`. It loads in about 4 ms.
+      "croner",
       "decimal.js",
       "deno-std",
       "fastest-levenshtein",
