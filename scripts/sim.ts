@@ -9,6 +9,7 @@
 //   --sources                                built-in sources whose input changes while records wait
 //   --routing                                pushes right after changes; addresses that are reused
 //   --balance                                nodes that join, stop, return and pause: the work evens out
+//   --jobs                                   scheduled jobs, while machines crash, freeze and lose their network
 //   --stops                                  stops of a webhook's owner, while the holder of its copies is paused
 //   --placement                              uneven load, bursts, and nodes that crash or have wrong secrets
 //   --logs                                   the file source alone, on rotating logs; --disk: in a real folder
@@ -25,6 +26,7 @@ import {
   simulateBalance,
   simulateEdits,
   simulateExactlyOnce,
+  simulateJobs,
   simulatePlacement,
   simulateRecords,
   simulateRouting,
@@ -34,6 +36,7 @@ import {
   sweepBalance,
   sweepEdits,
   sweepExactlyOnce,
+  sweepJobs,
   sweepOrderly,
   sweepPlacement,
   sweepRecords,
@@ -48,7 +51,7 @@ import { runProgram, UsageError } from "./usage_error.ts";
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance | --stops | --placement | --logs [--disk]] [--orderly] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance | --stops | --jobs | --placement | --logs [--disk]] [--orderly] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -138,6 +141,7 @@ await runProgram(async (args) => {
       "routing",
       "balance",
       "stops",
+      "jobs",
       "placement",
       "orderly",
       "logs",
@@ -156,6 +160,8 @@ await runProgram(async (args) => {
     ? findOrderly(flags)
     : flags.balance
     ? { run: simulateBalance, sweep: sweepBalance }
+    : flags.jobs
+    ? { run: simulateJobs, sweep: sweepJobs }
     : flags.stops
     ? { run: simulateStops, sweep: sweepStops }
     : flags.placement

@@ -1,5 +1,5 @@
 import { messageOf, type Millis, type NodeId } from "../base/mod.ts";
-import { type Job, jobIdOf, type Run } from "../cluster/state/mod.ts";
+import { backoffOf, type Job, jobIdOf, type Run } from "../cluster/state/mod.ts";
 import { AttemptDriver } from "./attempt_driver.ts";
 import { findClaimDelay, type Placement } from "./core/mod.ts";
 import type { SchedulerOptions } from "./options.ts";
@@ -11,8 +11,8 @@ const HEALTH_MS: Millis = 1_000;
 export class Runner {
   /** By job. It has an attempt from before its claim until its process is gone and its end is stored. */
   readonly #attempts = new Map<string, AttemptDriver>();
-  /** When this node first saw that a run was due. */
-  readonly #dueSince = new WeakMap<Run, Millis>();
+  /** The monotonic time at which a waiting run is due. */
+  readonly #dueAt = new WeakMap<Run, Millis>();
   #unhealthy: ReadonlySet<NodeId> = new Set();
   #healthAskedAt: Millis = -Infinity;
   #isStopping = false;
@@ -25,7 +25,7 @@ export class Runner {
 
   /** Returns the time until it may claim another run. */
   check(): Millis {
-    const { plane, clock, maxRuns } = this.options;
+    const { plane, maxRuns } = this.options;
     for (const attempt of this.#attempts.values()) attempt.check();
     const waiting = [
       ...plane.localState.jobs.values().filter((it) => it.current?.status === "waiting"),
@@ -36,10 +36,7 @@ export class Runner {
     for (const job of waiting.sort((a, b) => runOf(a).dueAt - runOf(b).dueAt)) {
       if (this.#attempts.size >= maxRuns) break;
       if (this.#attempts.has(jobIdOf(job))) continue;
-      const run = runOf(job);
-      // The clock of this node can be behind that of the leader, which only a backoff may feel.
-      const backoffMs = run.failures === 0 ? 0 : run.dueAt - clock.wall();
-      const delayMs = backoffMs > 0 ? backoffMs : this.#findTurn(job, placement);
+      const delayMs = this.#findTurn(job, placement);
       if (delayMs <= 0) this.#claim(job);
       else waitMs = Math.min(waitMs, delayMs);
     }
@@ -54,10 +51,13 @@ export class Runner {
   /** Returns the time until this node may claim the run of a job. */
   #findTurn(job: Job, placement: Placement): Millis {
     const now = this.options.clock.monotonic();
-    const since = this.#dueSince.getOrInsert(runOf(job), now);
+    const run = runOf(job);
+    // The delay counts on the monotonic clock, and ends in time also if the wall clock is behind that of the leader.
+    const backoffMs = Math.min(run.dueAt - this.options.clock.wall(), backoffOf(job, run.failures));
+    const dueAt = this.#dueAt.getOrInsert(run, now + Math.max(0, backoffMs));
     const delayMs = findClaimDelay(job, placement);
-    if (delayMs > 0 && now > since) this.#askForHealth();
-    return since + delayMs - now;
+    if (delayMs > 0 && now > dueAt) this.#askForHealth();
+    return now < dueAt ? dueAt - now : dueAt + delayMs - now;
   }
 
   #findPlacement(): Placement {

@@ -7,6 +7,7 @@
  */
 export { simulatePlacement, sweepPlacement } from "./balance/placement.ts";
 export { simulateBalance, sweepBalance } from "./balance/run.ts";
+export { simulateJobs, sweepJobs } from "./jobs/run.ts";
 export { simulateStops, sweepStops } from "./balance/stops.ts";
 export { Coverage } from "./coverage.ts";
 export { simulateEdits } from "./edits/run.ts";

@@ -6,7 +6,7 @@ import { fromStageConfig } from "../../steps/mod.ts";
 import type { JobNode } from "./job_node.ts";
 import type { PipelineResult, TableRows } from "./job_options.ts";
 
-/** A source of several tables counts each of them. Other pipelines have one entry for their targets, before their files. */
+/** A source of several tables counts each of them. Other pipelines have one entry for their targets, and one for each bad file. */
 export function listTableRows(
   node: JobNode,
   pipelines: readonly PipelineResult[],
@@ -19,14 +19,18 @@ export function listTableRows(
     const hasTables = own.some(({ source }) => source.reads === "tables" || source.rules.syncs);
     if (hasTables && results.length > 0) return results;
     const { delivered: rows = 0, dead = 0 } = pipelines.find(({ id }) => id === spec.id) ?? {};
-    const cursors = [...results.flatMap((it) => it.cursor ?? []), ...describePositions(node, spec)];
+    const files = own.filter(({ source }) => source.reads === "files").flatMap(listResults);
+    const { failed = [], loaded = [] } = Object.groupBy(
+      files,
+      (it) => it.action === "failed" ? "failed" : "loaded",
+    );
+    const cursor = [
+      ...results.flatMap((it) => it.cursor ?? []),
+      ...isFinished ? loaded.slice(-1).map(({ name }) => name) : [],
+      ...describePositions(node, spec),
+    ].join("; ");
     const action = !isFinished ? "failed" : rows > 0 ? "written" : "unchanged";
-    const files = own.filter(({ source }) => source.reads === "files").flatMap(listResults)
-      .filter((it) => isFinished || it.action === "failed");
-    return [
-      { name: nameTargets(spec, own), action, rows, dead, cursor: cursors.join("; ") },
-      ...files,
-    ];
+    return [{ name: nameTargets(spec, own), action, rows, dead, cursor }, ...failed];
   });
 }
 

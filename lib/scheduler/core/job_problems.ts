@@ -23,7 +23,7 @@ export function findJobProblems(job: Job, jobs: Jobs, now: Millis): Problem[] {
     ["job_run_failed", failure && describeResult(failure, "has failed")],
     // While runs fail, more periods follow.
     ["job_periods_missing", failure === undefined ? missing : undefined],
-    ["job_late", findLateness(job, jobs, now)],
+    ["job_late", findClockJump(job, now) ?? findLateness(job, jobs, now)],
     [
       "dead_letters",
       letters.length > 0
@@ -58,6 +58,20 @@ function findMissing(job: Job): Finding | undefined {
   return {
     text: `no run has succeeded for the range ${formatPeriod(first, timeZone)}${more}`,
     remedy: `run job ${jobIdOf(job)} --from ${from} --to ${to}`,
+  };
+}
+
+/** No slot runs twice, so a job stands still after a clock that was far ahead is corrected. */
+function findClockJump(job: Job, now: Millis): Finding | undefined {
+  const { openedUpTo, spec: { settings } } = job;
+  if (settings.schedule === undefined || openedUpTo <= now + JOB_LIMITS.startDelayMs) {
+    return undefined;
+  }
+  const time = formatLocalTime(openedUpTo, timeZoneOf(settings));
+  return {
+    text: `it has no slot until ${time}, since the clock of a leader has shown that time already`,
+    remedy:
+      "correct the clocks; then use `run job` until that time, or delete the job and apply it again",
   };
 }
 

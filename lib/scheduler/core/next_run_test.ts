@@ -17,6 +17,13 @@ Deno.test("a slot opens once, also for two leaders and after the clock is set ba
   assert.equal(jobs.at(1).open("a"), undefined);
 });
 
+Deno.test("a job that a clock has sent into the future is late", () => {
+  const jobs = new Jobs();
+  jobs.put("a");
+  jobs.at(60).run("a");
+  assert.deepEqual(jobs.at(2).problems("a"), ["job_late"]);
+});
+
 Deno.test("after downtime a job runs once, and its history has the skipped slots", () => {
   const jobs = new Jobs();
   jobs.put("a");

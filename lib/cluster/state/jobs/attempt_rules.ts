@@ -1,10 +1,9 @@
 /** How commands start, renew and end the attempts of a run. A job has at most one attempt. */
-import { JOB_LIMITS } from "../../../base/mod.ts";
 import { type ApplyContext, type CommandRefusal, quote, refuse } from "../command.ts";
 import type { EndAttempt, ExpireAttempt, RenewAttempt, StartAttempt } from "./commands.ts";
 import { findRunning } from "./find_running.ts";
 import { finishRun } from "./finish_run.ts";
-import type { Job } from "./job.ts";
+import { backoffOf, type Job } from "./job.ts";
 import { withoutLetters } from "./letter_rules.ts";
 import { appendToLog, EMPTY_REPORT, type Run } from "./run.ts";
 
@@ -93,14 +92,13 @@ function conclude(
 ): Job {
   if (ending !== "failed" && ending !== "stopped") return finishRun(job, run, ending, context);
   if (run.isCancelling) return finishRun(job, run, "cancelled", context);
-  const { settings: { retries, backoffMs }, traits } = job.spec;
+  const { settings: { retries }, traits } = job.spec;
   if (mayHaveWritten && !traits.isRepeatable) {
     const report = { ...run.report, error: `${run.report.error}; ${NOT_REPEATABLE}` };
     return finishRun(job, { ...run, report }, "failed", context);
   }
   const failures = run.failures + (ending === "failed" ? 1 : 0);
   if (failures > retries) return finishRun(job, { ...run, failures }, "failed", context);
-  const delayMs = ending === "failed" ? backoffMs * 2 ** run.failures : 0;
-  const dueAt = context.time + Math.min(delayMs, JOB_LIMITS.backoffMs);
+  const dueAt = context.time + (ending === "failed" ? backoffOf(job, failures) : 0);
   return { ...job, current: { ...run, status: "waiting", attempt: undefined, failures, dueAt } };
 }

@@ -1,5 +1,5 @@
 /** A scheduled job, as every node has it. */
-import type { Millis, NodeId, Revision } from "../../../base/mod.ts";
+import { JOB_LIMITS, type Millis, type NodeId, type Revision } from "../../../base/mod.ts";
 import type { JobSpec, Period } from "../../../model/job/mod.ts";
 import type { Run, RunStatus } from "./run.ts";
 
@@ -81,6 +81,13 @@ export function jobIdOf({ spec }: Job): string {
 /** Whether its schedule and `after` start runs. */
 export function isJobActive({ isPaused, spec }: Job): boolean {
   return !isPaused && spec.pipeline.enabled;
+}
+
+/** Returns the delay of the attempt that follows so many failed ones. */
+export function backoffOf({ spec: { settings } }: Job, failures: number): Millis {
+  return failures === 0
+    ? 0
+    : Math.min(settings.backoffMs * 2 ** (failures - 1), JOB_LIMITS.backoffMs);
 }
 
 /** Returns the dead letters that a run with the trigger `replay` delivers. */
