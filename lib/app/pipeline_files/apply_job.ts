@@ -13,6 +13,7 @@ import {
   toJobSpec,
   toReplacement,
   validateNode,
+  withHomeNode,
 } from "../../engine/catalog/mod.ts";
 
 export type JobOutcome =
@@ -22,7 +23,7 @@ export type JobOutcome =
 
 /** Throws the errors of the cluster that are no refusal of this job. */
 export async function applyJob(plane: ControlPlane, job: CompiledJob): Promise<JobOutcome> {
-  const command = await plane.read((state) => toCommand(state, job), {
+  const command = await plane.read((state) => toCommand(state, job, plane.localMembers), {
     consistency: "linearizable",
   });
   if (command === undefined) return { action: "unchanged" };
@@ -41,12 +42,20 @@ export async function applyJob(plane: ControlPlane, job: CompiledJob): Promise<J
 }
 
 /** Returns undefined if the job is stored already. */
-function toCommand({ jobs }: ReplicatedState, job: CompiledJob): PutJob | undefined {
+function toCommand(
+  { jobs }: ReplicatedState,
+  job: CompiledJob,
+  members: ControlPlane["localMembers"],
+): PutJob | undefined {
   const current = jobs.get(job.spec.id);
   const stored = current?.spec.pipeline;
   const pipeline = toReplacement(job, stored);
   const { enabled } = job.setsEnabled ? pipeline : stored ?? pipeline;
-  const spec = toJobSpec({ ...pipeline, enabled }, job.settings);
+  const spec = withHomeNode(
+    toJobSpec({ ...pipeline, enabled }, job.settings),
+    members,
+    current?.spec,
+  );
   if (current !== undefined && isSameJobSpec(current.spec, spec)) return undefined;
   return { type: "put_job", spec, expectedVersion: current?.version ?? 0 };
 }

@@ -7,7 +7,7 @@ import { keyOfSink, replacedBy, withCurrentNames } from "./sinks.ts";
 import { findStep } from "./steps.ts";
 
 export interface JobTraits {
-  /** By default, a run continues where the last one ended, as with `once --data-dir`. */
+  /** A run continues where the last one ended, as with `once --data-dir`. */
   continues: boolean;
   /** Each run replaces or syncs all its targets, or their period. */
   replaces: boolean;
@@ -15,14 +15,15 @@ export interface JobTraits {
   isRepeatable: boolean;
 }
 
-export function describeJobTraits(spec: PipelineSpec): JobTraits {
+/** `chosen` is the option `continue`. */
+export function describeJobTraits(spec: PipelineSpec, chosen?: boolean): JobTraits {
   const { source: sources = [], sink: sinks = [] } = Object.groupBy(
     spec.stages,
     ({ stageType }) => stageType,
   );
   const hasKeys = sinks.every(hasKey);
-  const continues = !usesPeriod(spec) && !sinks.some(isWrittenWhole) &&
-    !sources.some((it) => isReadWhole(it, hasKeys));
+  const continues = chosen ?? (!usesPeriod(spec) && !sinks.some(isWrittenWhole) &&
+    !sources.some((it) => isReadWhole(it, hasKeys)));
   const syncs = !continues && sources.every(({ config }) => config.get("sync") === "true");
   return {
     continues,

@@ -56,7 +56,7 @@ export { sourceOfChanges } from "./target_tables.ts";
 export { listKeyScopes } from "./key_scopes.ts";
 export { describeJobTraits, type JobTraits } from "./job_traits.ts";
 export { bindJobValues, bindTrialValues, type JobValues, usesPeriod } from "./job_values.ts";
-export { toJobSpec } from "./job_spec.ts";
+export { toJobSpec, withHomeNode } from "./job_spec.ts";
 export { findNodeNeeds, standardInputOf } from "./node_needs.ts";
 export { findReplaceConflict } from "./replace_conflicts.ts";
 export { validateJob } from "./validate_job.ts";

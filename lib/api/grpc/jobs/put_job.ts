@@ -13,6 +13,7 @@ import {
   toJobSpec,
   validateJob,
   validateNode,
+  withHomeNode,
 } from "../../../engine/catalog/mod.ts";
 import type { JobServiceDefinition } from "../../../../proto/gen/conveyor_etl/job/JobService.ts";
 import type { PutJobRequest__Output } from "../../../../proto/gen/conveyor_etl/job/PutJobRequest.ts";
@@ -31,7 +32,12 @@ export function addPutJob(
 ): void {
   const { plane } = context;
   methods.unary(PutJob, async (request, call, requestBytes) => {
-    const spec = parseJobSpec(request, requestBytes);
+    const given = parseJobSpec(request, requestBytes);
+    const spec = withHomeNode(
+      given,
+      plane.localMembers,
+      plane.localState.jobs.get(given.pipeline.id)?.spec,
+    );
     const errors = validateNode(spec.pipeline, (await plane.status()).members);
     if (errors.length > 0) throw invalidArgument(errors);
     await awaitFeatures(context, (version) => {

@@ -94,7 +94,7 @@ function selectJobs(
 }
 
 function continues({ spec, settings }: CompiledJob): boolean {
-  return settings.continues ?? describeJobTraits(spec).continues;
+  return describeJobTraits(spec, settings.continues).continues;
 }
 
 function withoutState(invocation: Invocation): Invocation {
