@@ -179,16 +179,22 @@ export class AttemptDriver implements RunListener {
     const { plane } = this.options;
     const isLogged = report.error.split("\n").every((line) => this.#log.includes(line));
     const log = isLogged ? this.#log : appendToLog(this.#log, `${report.error}\n`);
-    const end = (upload: EndAttempt["upload"]): Promise<unknown> =>
+    const end = (upload: EndAttempt["upload"], isKeptOnNode: boolean): Promise<unknown> =>
       plane.propose({
         type: "end_attempt",
         ...this.#key,
         ...result,
         report: { ...report, log },
         upload,
-        isKeptOnNode: directory === "kept",
+        isKeptOnNode,
       });
-    await (directory instanceof Uint8Array ? plane.upload(directory, end, {}) : end(undefined));
+    if (!(directory instanceof Uint8Array)) return void await end(undefined, directory === "kept");
+    await plane.upload(directory, (upload) => end(upload, false), {}).catch((error: unknown) => {
+      // A full state must not keep the run open.
+      const isFull = error instanceof ConveyorError && error.code === "resource_exhausted";
+      if (!isFull) throw error;
+      return end(undefined, true);
+    });
   }
 
   /** Repeats a proposal that is idempotent, while the attempt is the current one of its job. */

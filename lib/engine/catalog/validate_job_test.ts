@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { compileJob } from "../../../tests/support/job_specs.ts";
 import { JOB_DEFAULTS } from "../../model/job/mod.ts";
 import { formatManifestError, loadManifests } from "../../model/manifest/mod.ts";
-import { MANIFEST_STEPS, toJobSpec } from "./mod.ts";
+import { MANIFEST_STEPS, toJobSpec, withHomeNode } from "./mod.ts";
 
 const FILE = "source: { file: in.csv }";
 const BY_PERIOD = 'source: { sqlite: { path: a.db, query: "select * from t where at < :end" } }';
@@ -49,4 +49,17 @@ Deno.test("the option continue overrides the steps, and such a job is repeatable
   const others = { usesPeriod: false, replaces: false };
   assert.deepEqual(traitsOf(undefined), { ...others, continues: false, isRepeatable: false });
   assert.deepEqual(traitsOf(true), { ...others, continues: true, isRepeatable: true });
+});
+
+Deno.test("a load of files that does not continue is not repeatable", () => {
+  const spec = compileJob(`${FILE}, ${APPEND}`);
+  assert.equal(toJobSpec(spec, { ...JOB_DEFAULTS, continues: false }).traits.isRepeatable, false);
+});
+
+Deno.test("a job with local files stays on its first node when others join", () => {
+  const given = toJobSpec(compileJob(`${FILE}, ${APPEND}`), JOB_DEFAULTS);
+  const stored = withHomeNode(given, [{ id: 2 }], undefined);
+  assert.equal(stored.pipeline.nodeId, 2);
+  assert.deepEqual(withHomeNode(given, [{ id: 1 }, { id: 2 }], stored), stored);
+  assert.equal(withHomeNode(given, [{ id: 1 }, { id: 2 }], undefined).pipeline.nodeId, 0);
 });

@@ -30,7 +30,7 @@ export type RunResult = {
 export type JobMemory = {
   /** The packed data directory; empty before the first attempt. */
   readonly chunks: readonly Uint8Array[];
-  /** Set if the directory is too large for the cluster. */
+  /** Set if the directory is too large, or the cluster has no room for it. */
   readonly onlyOn: NodeId | undefined;
   /** Names the directory on `lastNodeId`, which can be newer than `chunks`. Empty once `chunks` has replaced it. */
   readonly directoryId: string;
