@@ -13,6 +13,7 @@ import { failover } from "./bench/failover.ts";
 import { flood } from "./bench/flood.ts";
 import { idle } from "./bench/idle.ts";
 import { inputs, singleInputs } from "./bench/inputs.ts";
+import { jobParts, jobs } from "./bench/jobs.ts";
 import { largeState } from "./bench/large_state.ts";
 import { mirror } from "./bench/mirror.ts";
 import { cutover } from "./bench/cutover.ts";
@@ -60,6 +61,7 @@ const BENCHES: readonly Bench[] = [
   start,
   commands,
   nightly,
+  jobs,
   pipelines,
   publicRecords,
   logs,
@@ -87,7 +89,14 @@ function parseCommandLine(args: readonly string[]): { benches: Bench[]; options:
   const rounds = Number(parsed.rounds ?? 3);
   if (!(rounds >= 1)) throw new UsageError(`--rounds=${parsed.rounds}: must be 1 or more`);
   const names = parsed._.map(String);
-  const named = [...BENCHES, ...singleInputs, ...pipelineJobs, ...publicParts, ...scaleParts];
+  const named = [
+    ...BENCHES,
+    ...singleInputs,
+    ...pipelineJobs,
+    ...publicParts,
+    ...scaleParts,
+    ...jobParts,
+  ];
   for (const name of names) {
     if (named.some((bench) => bench.name === name)) continue;
     const known = named.map((bench) => `  ${bench.name}: ${bench.title}`).join("\n");

@@ -226,3 +226,13 @@ Deno.test("task bench inputs leaves a node with 512 MiB alive", async () => {
   assert.match(stdout, /^the same, not cut +dead letter +\d+ /m);
   assert.doesNotMatch(stdout, /NODE DIED|UNFINISHED|status \d/);
 });
+
+Deno.test("task bench jobs compares runs with once, and nodes with and without jobs", async () => {
+  const args = ["task", "--quiet", "bench", "jobs", "--scale=0.01", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^slot to start, ms +\d+ /m);
+  assert.equal(stdout.match(/ run and once, ms( +[1-9]\d*){2} +\d+\.\d+ x$/gm)?.length, 4);
+  assert.match(stdout, /^10 idle jobs and none, MiB( +[1-9]\d*){2} /m);
+  assert.match(stdout, /^after 20 runs and 4, MiB( +[1-9]\d*){2} /m);
+});
