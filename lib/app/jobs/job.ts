@@ -24,6 +24,7 @@ import { findBlockages, type Ledger, ledgerSince, progressOf } from "./job_state
 import type { Replay } from "./replay.ts";
 import { Streams } from "./streams.ts";
 import { listTableRows } from "./table_rows.ts";
+import { findExposedSinks } from "./unkeyed_sinks.ts";
 import { describeVanished, findVanished } from "./vanished_input.ts";
 
 type Outcome = Pick<JobResult, "kind" | "errors">;
@@ -132,6 +133,7 @@ export class JobRun {
       errors: errors.map((it) => this.#errors.withFailureKind(it)),
       pipelines,
       tables: listTableRows(node, pipelines, loads, isFinished),
+      unkeyedSinks: findExposedSinks(node.specs, loads),
       ...describeLoads(loads, isFinished),
       vanished,
     };

@@ -12,6 +12,8 @@ export interface JobListener extends LoadListener {
 
 export type JobOptions = Omit<JobNodeOptions, "storage"> & Omit<JobSettings, "listener"> & {
   readonly listener: JobListener;
+  /** Whether `isFromStart` is refused if a stream would add its rows to a target again. */
+  readonly guardsRestart?: boolean;
   /** Ends the job early. */
   readonly signal: AbortSignal;
 };
@@ -39,6 +41,8 @@ export type JobResult = {
   readonly errors: readonly Problem[];
   readonly pipelines: readonly PipelineResult[];
   readonly tables: readonly TableRows[];
+  /** The sinks that would repeat rows after the loss of the data directory. */
+  readonly unkeyedSinks: readonly { readonly pipelineId: string; readonly stageId: string }[];
   readonly plans: readonly SinkPlan[];
   /** The files or tables of the sources with a list of loads, and the files that have failed. */
   readonly loads: readonly LoadResult[] | undefined;

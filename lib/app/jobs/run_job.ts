@@ -28,9 +28,21 @@ import {
 } from "./job_node.ts";
 import type { JobOptions, JobResult } from "./job_options.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, Replay } from "./replay.ts";
+import { isStream } from "./streams.ts";
 
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(given: JobOptions): Promise<JobResult> {
+  const hasStreams = given.pipelines.some(({ spec }) => spec.stages.some(isStream));
+  if (given.isFromStart && given.guardsRestart && hasStreams) {
+    // The check comes before the reset, so that a refusal keeps the position.
+    const trial = await runJob({
+      ...given,
+      dataDir: undefined,
+      isFromStart: false,
+      input: { kind: "dry_run" },
+    });
+    if (trial.kind !== "finished") return trial;
+  }
   await using cleanUp = new AsyncDisposableStack();
   const faults = new Faults(given.listener);
   const options = {

@@ -5,7 +5,7 @@ import type { SourceManager } from "../../engine/mod.ts";
 import type { Job, Sinks } from "../../loads/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { fromStageConfig } from "../../steps/mod.ts";
-import { checkFilledTargets } from "./emptied_targets.ts";
+import { checkEmptyTargets, checkFilledTargets } from "./emptied_targets.ts";
 import type { Delivery } from "./job_node.ts";
 
 export function isStream(stage: Stage): boolean {
@@ -58,11 +58,16 @@ export class Streams {
     return errors;
   }
 
+  /** A dry run starts no stream. It checks that a start from the beginning would double no row. */
   async #start(): Promise<void> {
     const ids = new Set<string>();
     for (const sinks of this.sinks.values()) {
       for (const stage of sinks.spec.stages.filter(isStream)) {
         try {
+          if (this.job.input.kind === "dry_run") {
+            await checkEmptyTargets(sinks);
+            continue;
+          }
           if (this.#needsFilledTargets(sinks.spec.id, stage)) await checkFilledTargets(sinks);
           ids.add(stage.selector.serviceName);
         } catch (error) {

@@ -112,7 +112,16 @@ export class AttemptProcess implements RunProcess {
       ? []
       : job.letters;
     const { period, isFromStart } = run;
-    const own = { spec, period, isFromStart, dataDir, letters, isReplay, lease: this.#lease };
+    const own = {
+      spec,
+      period,
+      isFromStart,
+      dataDir,
+      letters,
+      isReplay,
+      isBehind: memory.isBehind,
+      lease: this.#lease,
+    };
     this.#send({ type: "start", assignment: { ...this.parts.limits, ...own } });
     return dataDir;
   }

@@ -25,6 +25,8 @@ export type Assignment = NodeLimits & Pick<Run, "period" | "isFromStart"> & {
   /** The dead letters that the run replays, or else those that it must know of. */
   readonly letters: readonly JobLetter[];
   readonly isReplay: boolean;
+  /** See `JobMemory.isBehind`. */
+  readonly isBehind: boolean;
   readonly lease: Lease;
 };
 

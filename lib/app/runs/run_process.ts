@@ -9,7 +9,7 @@ import { describeMemoryLimit, toVerdict, type Verdict } from "./exits.ts";
 import { guardSockets, RunLease } from "./lease.ts";
 import type { Assignment } from "./messages.ts";
 import { NodeLink } from "./node_link.ts";
-import { judgeRun } from "./run_report.ts";
+import { findRepeats, judgeRun } from "./run_report.ts";
 import { StoredRejects } from "./stored_rejects.ts";
 
 const CHECK_MS: Millis = 100;
@@ -58,7 +58,7 @@ async function runOnce(
   link: NodeLink,
   lease: RunLease,
 ): Promise<Verdict> {
-  const { spec: { pipeline, settings }, period, config, files, letters } = assignment;
+  const { spec: { pipeline, settings, traits }, period, config, files, letters } = assignment;
   const problems = new ProblemReport(io);
   let result: JobResult | undefined;
   let hasWritten = false;
@@ -90,11 +90,13 @@ async function runOnce(
       {
         problems,
         canContinue: false,
-        replayRemedy: "replay them with `dead replay`",
+        replayRemedy: traits.replaces ? "run the job again" : "replay them with `dead replay`",
         node,
       },
     );
-    return judgeRun(exitCode, result, problems.all);
+    const repeats = assignment.isBehind && !assignment.isReplay ? findRepeats(result) : [];
+    for (const problem of repeats) problems.warn(problem);
+    return judgeRun(exitCode, result, problems.all, repeats);
   } catch (error) {
     problems.add(createProblem("job_failed", { text: messageOf(error) }));
     return judgeRun(EXIT.failure, undefined, problems.all);

@@ -1,5 +1,11 @@
 /** Turns the result of a job into what its run keeps. */
-import { isFault, JOB_LIMITS, type Problem, withoutRecordData } from "../../base/mod.ts";
+import {
+  createProblem,
+  isFault,
+  JOB_LIMITS,
+  type Problem,
+  withoutRecordData,
+} from "../../base/mod.ts";
 import { type AttemptEnding, EMPTY_REPORT, type TableReport } from "../../cluster/state/mod.ts";
 import { formatProblem } from "../../loads/mod.ts";
 import { EXIT } from "../cli/jobs/mod.ts";
@@ -13,8 +19,9 @@ export function judgeRun(
   exitCode: number,
   result: JobResult | undefined,
   problems: readonly Problem[],
+  repeats: readonly Problem[] = [],
 ): Verdict {
-  const faults = problems.filter(isFault);
+  const faults = [...problems.filter(isFault), ...repeats];
   // The next attempt would not report these again, and end with 0.
   const ending = faults.length > 0 ? "incorrect" : endingOf(exitCode);
   const errors = result?.errors.length
@@ -31,11 +38,27 @@ export function judgeRun(
     tables: result === undefined ? [] : listTables(result),
     error: cut(causes.map(formatProblem).join("\n"), JOB_LIMITS.errorLength),
     cause: cut(
-      causes.slice(0, 1).map((it) => withoutRecordData(it).text).join(),
+      causes.slice(0, 1).map((it) => describeCause(it)).join(),
       JOB_LIMITS.errorLength,
     ),
   };
   return { ending, report };
+}
+
+/** Call it if the data directory lacks an attempt. Returns the tables that can have its rows twice. */
+export function findRepeats(result: JobResult | undefined): Problem[] {
+  if (result?.kind !== "finished" || !result.pipelines.some(({ delivered }) => delivered > 0)) {
+    return [];
+  }
+  const text =
+    "the rows of an attempt on a lost node can be in the target twice; give the sink a key";
+  return result.unkeyedSinks.map((place) => createProblem("job_incorrect", { ...place, text }));
+}
+
+/** Returns "" if nothing is known that could not quote a record. */
+function describeCause(problem: Problem): string {
+  const isBare = problem.code === "job_failed" && !problem.subject && !problem.failureKind;
+  return isBare ? "" : withoutRecordData(problem).text;
 }
 
 function endingOf(exitCode: number): AttemptEnding {

@@ -20,7 +20,7 @@ export const JOB_LIMITS = {
   errorLength: 2 * KIB,
   /** Tables and files that the report of a run lists. */
   reportTables: 500,
-  /** Ranges of periods without a successful run. Beyond it, the oldest two are joined. */
+  /** Ranges in a list of periods, such as those without a successful run. Beyond it, the oldest two are joined. */
   missingRanges: 100,
   /** Dead letters of one job. Beyond either limit, a run fails. */
   deadLetters: 50_000,

@@ -4,7 +4,7 @@ import type { CodeDeclaration } from "./effect.ts";
 export const JOB_CODES = {
   job_incorrect: {
     effect: "loss",
-    meaning: "A run of a job has finished, but records are lost or changed.",
+    meaning: "A run of a job has finished, but records are lost, changed or repeated.",
     remedy: "read its log with `describe job`, correct the target, then run `dismiss`",
     quotesNoRecord: true,
   },
@@ -17,7 +17,7 @@ export const JOB_CODES = {
   job_periods_missing: {
     effect: "stalled",
     meaning: "Periods of a job have no run that has succeeded, so the target lacks their rows.",
-    remedy: "run them again with `run job NAME --from … --to …`",
+    remedy: "run them again with `run job NAME --from … --to …`, or accept that with `dismiss`",
     quotesNoRecord: true,
   },
   job_late: {

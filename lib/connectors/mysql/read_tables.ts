@@ -74,6 +74,7 @@ async function openSnapshot(
 ): Promise<Snapshot> {
   const { form, repeats, timeoutMs } = rules;
   const link = cleanUp.use(await database.connect(signal));
+  if (!repeats) cleanUp.defer(() => signal.aborted ? database.cancel(link) : undefined);
   const client = new Client(link, { signal, limitMs: repeats ? timeoutMs : readMs });
   // The server can compute for long between two rows, which must not end a job.
   const patient = repeats ? client : new Client(link, { ...client.wait, slowMs: readMs });

@@ -174,7 +174,7 @@ function settingsOf({ form, repeats, timeoutMs }: TableRules): SnapshotSettings 
       row_security: "on",
     }
     : { lock_timeout: form === "whole" ? 0 : Math.min(timeoutMs + 1, 2 ** 31 - 1) };
-  return { mayWrite: form === "polled", own };
+  return { mayWrite: form === "polled", endsWithClient: !repeats, own };
 }
 
 function mayHavePolicy({ kind, isHidden }: Table): boolean {

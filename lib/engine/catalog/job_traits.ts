@@ -51,6 +51,6 @@ function isWrittenWhole(sink: Stage): boolean {
 }
 
 /** Other sinks, such as APIs and brokers, deliver at least once in any case. */
-function storesRows({ builtin }: Stage): boolean {
+export function storesRows({ builtin }: Stage): boolean {
   return findStep("sink", builtin)?.target?.toReplace !== undefined;
 }

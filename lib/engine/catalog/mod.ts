@@ -54,7 +54,7 @@ export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";
 export { isReplica } from "./target_tables.ts";
 export { sourceOfChanges } from "./target_tables.ts";
 export { listKeyScopes } from "./key_scopes.ts";
-export { describeJobTraits, type JobTraits } from "./job_traits.ts";
+export { describeJobTraits, type JobTraits, storesRows } from "./job_traits.ts";
 export { bindJobValues, bindTrialValues, type JobValues, usesPeriod } from "./job_values.ts";
 export { toJobSpec, withHomeNode } from "./job_spec.ts";
 export { findNodeNeeds, standardInputOf } from "./node_needs.ts";

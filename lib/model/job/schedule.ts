@@ -83,8 +83,12 @@ function findByElapsedTime(pattern: Cron, timeZone: string, after: Millis): Mill
   }
 }
 
+/** As in crontab, a date matches by its day or by its weekday, unless one of these fields starts with `*`. */
 function parse(cron: string): Cron {
-  return new Cron(cron, { utcOffset: 0 });
+  const fields = cron.trim().split(/\s+/);
+  const [day, , weekday] = fields.slice(fields.length === 5 ? 2 : 3);
+  const domAndDow = [day, weekday].some((it) => it?.startsWith("*"));
+  return new Cron(cron, { utcOffset: 0, domAndDow });
 }
 
 function matchAfter(pattern: Cron, local: Millis): Millis {

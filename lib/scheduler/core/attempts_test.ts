@@ -4,7 +4,8 @@ import { restore } from "../../cluster/state/fixtures_test.ts";
 import { appendToLog, EMPTY_REPORT } from "../../cluster/state/mod.ts";
 import { findClaimDelay } from "./claims.ts";
 import { ExpiryWatch } from "./expiry_watch.ts";
-import { after, Jobs } from "./fixtures_test.ts";
+import { requestRun } from "./next_run.ts";
+import { after, Jobs, MINUTE, START } from "./fixtures_test.ts";
 
 function withRun(
   ...[settings, traits]: [Parameters<Jobs["put"]>[1]?, Parameters<Jobs["put"]>[2]?]
@@ -33,7 +34,7 @@ Deno.test("a job that only appends is retried only before its first write", () =
   jobs.end("a", "failed", false);
   assert.equal(jobs.get("a").current?.status, "waiting");
   jobs.end("a", "stopped", true);
-  assert.match(jobs.get("a").history[0]?.report.error ?? "", /could write rows twice/);
+  assert.match(jobs.get("a").history[0]?.report.error ?? "", /so it is not retried/);
 });
 
 Deno.test("a loss stays a problem after later runs, until it is dismissed", () => {
@@ -171,4 +172,34 @@ Deno.test("a run goes to a worker if one responds, and to the node with the fewe
   assert.deepEqual(delays([]), [400, 0, 200]);
   assert.deepEqual(delays([3]), [Infinity, Infinity, 0]);
   assert.deepEqual(delays([3], 1), [0, Infinity, Infinity]);
+});
+
+Deno.test("a job that only appends runs no period twice, also after a failure", () => {
+  const jobs = withRun({}, { usesPeriod: true, isRepeatable: false });
+  jobs.end("a", "failed", true);
+  jobs.at(2).open("a");
+  jobs.end("a", "failed", false);
+  const backfill = (from: number, to: number) =>
+    jobs.try({
+      type: "start_backfill",
+      jobId: "a",
+      range: { start: START + from * MINUTE, end: START + to * MINUTE },
+    });
+  assert.match(Object(backfill(-5, 1)).message, /has added rows of that time already/);
+  assert.match(Object(backfill(1, 3)).message, /adds the rows of that time at its slot/);
+  assert.ok(backfill(1, 2).ok);
+  jobs.run("a");
+  assert.match(Object(jobs.try(requestRun(jobs.get("a"), jobs.now, false))).message, /twice/);
+});
+
+Deno.test("a directory is behind after an attempt on a lost node, until a run finishes", () => {
+  const jobs = withRun({ retries: 9 }, { continues: true });
+  const states = [1, 1, 2, 2].map((node) => {
+    jobs.start("a", node);
+    jobs.end("a", "failed");
+    return jobs.get("a").memory.isBehind;
+  });
+  assert.deepEqual(states, [false, false, true, true]);
+  jobs.end("a", "succeeded");
+  assert.equal(jobs.get("a").memory.isBehind, false);
 });

@@ -25,8 +25,7 @@ export function findClaimDelay(job: Job, placement: Placement): Millis {
   const workers = members.filter(({ isWorker }) => isWorker);
   const candidates = (workers.length > 0 ? workers : members).map(({ id }) => id);
   // The node of an attempt that was cut short can have a newer data directory than the cluster.
-  const hasDirectory = (id: NodeId): boolean =>
-    directoryId !== "" && job.spec.traits.continues && id === lastNodeId;
+  const hasDirectory = (id: NodeId): boolean => directoryId !== "" && id === lastNodeId;
   const loadOf = (id: NodeId): number => hasDirectory(id) ? -1 : runningCounts.get(id) ?? 0;
   // Jobs with the same slot start at different nodes.
   const turnOf = (id: NodeId): number =>

@@ -9,7 +9,14 @@ export type Jobs = Pick<ReadonlyJobTable, "get">;
 /** The job at the root of a wait, and why that does not let the others run. */
 export type Hold = {
   readonly jobId: string;
-  readonly reason: "unfinished" | "paused" | "never_run" | "failed" | "dead_letters" | "cancelled";
+  readonly reason:
+    | "unfinished"
+    | "paused"
+    | "never_run"
+    | "failed"
+    | "missing_period"
+    | "dead_letters"
+    | "cancelled";
 };
 
 /** What a run needs of the jobs before it. */
@@ -74,7 +81,9 @@ function judgeResult(
   const { result, letters, missing, spec: { traits } } = job;
   if (period !== undefined && traits.usesPeriod) {
     const gaps = missing.filter((it) => overlaps(it, period));
-    if (gaps.some(({ hasDeadLetters }) => !hasDeadLetters)) return { jobId, reason: "failed" };
+    if (gaps.some(({ hasDeadLetters }) => !hasDeadLetters)) {
+      return { jobId, reason: "missing_period" };
+    }
     const lacksRows = gaps.length > 0 ||
       letters.some((it) => it.period && overlaps(it.period, period));
     return lacksRows && !allowsDeadLetters ? { jobId, reason: "dead_letters" } : undefined;

@@ -13,14 +13,14 @@ import type { Jobs } from "./holds.ts";
 import { describeAwaitedNode, describeHold, findCurrentHold, findOutlook } from "./outlook.ts";
 import { pendingSlotOf, unfinishedSlotOf } from "./slots.ts";
 
-type Finding = Pick<Problem, "text" | "since" | "key"> & { readonly remedy?: string };
+type Finding = Pick<Problem, "text" | "detail" | "since"> & { readonly remedy?: string };
 
 export function findJobProblems(job: Job, jobs: Jobs, now: Millis): Problem[] {
   const { loss, failure, letters } = job;
   const missing = findMissing(job);
   const findings: readonly (readonly [ProblemCode, Finding | undefined])[] = [
-    ["job_incorrect", loss && describeResult(loss, "has lost or changed records")],
-    ["job_run_failed", failure && describeResult(failure, "has failed")],
+    ["job_incorrect", loss && describeResult(job, loss, "has lost, changed or repeated records")],
+    ["job_run_failed", failure && describeResult(job, failure, "has failed")],
     // While runs fail, more periods follow.
     ["job_periods_missing", failure === undefined ? missing : undefined],
     ["job_late", findClockJump(job, now) ?? findLateness(job, jobs, now)],
@@ -38,8 +38,15 @@ export function findJobProblems(job: Job, jobs: Jobs, now: Millis): Problem[] {
   );
 }
 
-function describeResult({ number, at, cause }: RunResult, verdict: string): Finding {
-  return { text: `run ${number} ${verdict}: ${cause}`, since: at };
+/** An alert has only the cause, since the error can quote a record. */
+function describeResult(
+  { history }: Job,
+  { number, at, cause }: RunResult,
+  verdict: string,
+): Finding {
+  const { error = cause } = history.find((it) => it.number === number)?.report ?? {};
+  const text = [`run ${number} ${verdict}`, cause].filter(Boolean).join(": ");
+  return { text, detail: error === cause ? undefined : error.split("\n")[0], since: at };
 }
 
 /** A job that replaces has written nothing, also if its dead letters were discarded since. */

@@ -141,7 +141,9 @@ Deno.test("a period waits for the same period of the job before it", () => {
   jobs.run("a", "failed");
   jobs.run("a");
   assert.deepEqual(minutesOf(jobs.run("b")), [0, 1]);
-  assert.equal(jobs.waitsFor("b"), "job a, which has failed");
+  assert.match(jobs.waitsFor("b") ?? "", /^job a, which lacks the period/);
+  jobs.apply({ type: "dismiss_job_loss", jobId: "a", upTo: 3 });
+  assert.deepEqual(minutesOf(jobs.run("b")), [1, 2]);
 });
 
 Deno.test("a job is late if it finds no node, waits for a paused job, or exceeds its limit", () => {

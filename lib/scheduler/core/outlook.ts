@@ -18,6 +18,7 @@ const REASONS: Readonly<Record<Hold["reason"], string>> = {
   paused: "which is paused",
   never_run: "which has not run yet",
   failed: "which has failed",
+  missing_period: "which lacks the period of the next slot; see `get problems`",
   dead_letters: "which has dead letters",
   cancelled: "which was cancelled",
 };

@@ -71,7 +71,7 @@ Deno.test("the second run of a job that copy has printed leaves each row once", 
     await using folder = await jobFolder({ "in/a.csv": "id\n1\n" });
     const args = ["in/*.csv", "a.db", "--into", "t", ...flags, "--print", "--schedule", "@daily"];
     const { out } = await copy(folder.path, args);
-    await Deno.writeTextFile(join(folder.path, "job.yaml"), out.replace("name: copy", "name: own"));
+    await Deno.writeTextFile(join(folder.path, "job.yaml"), out);
     for (const id of [2, 3]) {
       await Deno.writeTextFile(join(folder.path, `in/${id}.csv`), `id\n${id}\n`);
       const { code, err } = await once(folder.path, ["--data-dir", "state"]);

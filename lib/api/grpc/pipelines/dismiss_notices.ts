@@ -33,10 +33,13 @@ export function addDismissNotices(
       throw new ConveyorError("not_found", `pipeline ${JSON.stringify(pipelineId)} not found`);
     }
     if ("spec" in found) {
-      const number = found.loss?.number;
-      if (number === undefined || number > Number(request.up_to ?? Infinity)) return {};
-      await plane.propose({ type: "dismiss_job_loss", jobId: pipelineId, upTo: number }, call);
-      return { notices: 1 };
+      const lastNumber = Math.max(found.result?.number ?? 0, found.loss?.number ?? 0);
+      const upTo = Math.min(lastNumber, Number(request.up_to ?? Infinity));
+      const { result } = await plane.propose(
+        { type: "dismiss_job_loss", jobId: pipelineId, upTo },
+        call,
+      );
+      return { notices: Number(result.changed) };
     }
     const { notices: { lastNumber, count, repeats }, lost } = found;
     const upTo = Math.min(lastNumber, Number(request.up_to ?? Infinity));

@@ -68,12 +68,12 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
 }
 
 export function manifestOf({ source, transforms, sink }: CopySteps, job?: JobFields): unknown {
-  // Only a pipeline with the name `copy` has these checks by default, and a job is likely to be renamed.
+  // Only a pipeline with the name `copy` has these checks by default, and a job has another name.
   const checks = job?.continue ? { loadChecks: "refuse" } : {};
   return {
     apiVersion: "conveyor.etl/v1",
     kind: job === undefined ? "Pipeline" : "Job",
-    metadata: { name: "copy" },
+    metadata: { name: job === undefined ? "copy" : nameJob(sink) },
     spec: {
       ...job,
       source: { id: "from", [source.name]: merge(checks, source.options) },
@@ -82,6 +82,13 @@ export function manifestOf({ source, transforms, sink }: CopySteps, job?: JobFie
       sink: { id: "to", [sink.name]: sink.options },
     },
   };
+}
+
+/** Names a job after its table or file, so that one printed job does not replace another. */
+function nameJob({ options: { table, path } }: CopySteps["sink"]): string {
+  const target = [table, path].find((it) => typeof it === "string" && !it.includes("${"));
+  const stem = String(target ?? "").split("/").at(-1)?.replace(/[^\p{L}\p{N}_]+/gu, "-");
+  return stem ? `copy-${stem.slice(0, 60)}` : "copy-tables";
 }
 
 function namingOf(origin: Origin, read: Options, { query, into }: CopyRequest): Naming {

@@ -111,6 +111,7 @@ export async function runPipelines(
       rejects: rejects &&
         { ...oldLettersOf(rejects, input, report), areReplicated: node !== undefined },
       files: node?.files,
+      guardsRestart: node !== undefined,
       beforeWrite: node?.beforeWrite,
       config,
       batchLimits,

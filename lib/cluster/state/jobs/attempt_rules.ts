@@ -1,13 +1,15 @@
 /** How commands start, renew and end the attempts of a run. A job has at most one attempt. */
+import type { NodeId } from "../../../base/mod.ts";
 import { type ApplyContext, type CommandRefusal, quote, refuse } from "../command.ts";
 import type { EndAttempt, ExpireAttempt, RenewAttempt, StartAttempt } from "./commands.ts";
 import { findRunning } from "./find_running.ts";
 import { finishRun } from "./finish_run.ts";
-import { backoffOf, type Job } from "./job.ts";
+import { backoffOf, type Job, type JobMemory } from "./job.ts";
 import { withoutLetters } from "./letter_rules.ts";
+import { withRange } from "./ranges.ts";
 import { appendToLog, EMPTY_REPORT, type Run } from "./run.ts";
 
-const NOT_REPEATABLE = "it is not retried, since that could write rows twice";
+const NOT_REPEATABLE = "the target can have a part of its rows, so it is not retried";
 
 export function startAttempt(
   job: Job,
@@ -28,10 +30,16 @@ export function startAttempt(
     attempt: { id: attemptId, leaseMs, renewals: 0, letterCount: 0 },
     report: { ...EMPTY_REPORT, log: run.report.log },
   };
-  // After an attempt on another node, the directory of this one is outdated.
-  const kept = job.memory.lastNodeId === nodeId ? job.memory.directoryId : "";
-  const memory = { ...job.memory, directoryId: kept || attemptId, lastNodeId: nodeId };
-  return { ...job, current, memory };
+  return job.spec.traits.continues
+    ? { ...job, current, memory: moveMemory(job.memory, nodeId, attemptId) }
+    : { ...job, current };
+}
+
+/** After an attempt on another node, the directory that a node has is outdated, and it gets a new one. */
+function moveMemory(memory: JobMemory, nodeId: NodeId, attemptId: string): JobMemory {
+  const kept = memory.lastNodeId === nodeId ? memory.directoryId : "";
+  const isBehind = memory.isBehind || kept !== memory.directoryId;
+  return { ...memory, directoryId: kept || attemptId, isBehind, lastNodeId: nodeId };
 }
 
 export function renewAttempt(job: Job, command: RenewAttempt): Job | CommandRefusal {
@@ -85,16 +93,28 @@ export function expireAttempt(
 
 /** Finishes the run, or lets it wait for its next attempt. */
 function conclude(
-  job: Job,
+  before: Job,
   run: Run,
   { ending, mayHaveWritten }: Pick<EndAttempt, "ending" | "mayHaveWritten">,
   context: ApplyContext,
 ): Job {
-  if (ending !== "failed" && ending !== "stopped") return finishRun(job, run, ending, context);
+  const { settings: { retries }, traits } = before.spec;
+  const hasAppended = mayHaveWritten && !traits.isRepeatable;
+  const job = hasAppended && run.period
+    ? { ...before, appended: withRange(before.appended, run.period) }
+    : before;
+  if (ending !== "failed" && ending !== "stopped") {
+    const isBehind = job.memory.isBehind && run.trigger === "replay";
+    return finishRun({ ...job, memory: { ...job.memory, isBehind } }, run, ending, context);
+  }
   if (run.isCancelling) return finishRun(job, run, "cancelled", context);
-  const { settings: { retries }, traits } = job.spec;
-  if (mayHaveWritten && !traits.isRepeatable) {
-    const report = { ...run.report, error: `${run.report.error}; ${NOT_REPEATABLE}` };
+  if (hasAppended) {
+    const { error, cause } = run.report;
+    const report = {
+      ...run.report,
+      error: `${error}; ${NOT_REPEATABLE}`,
+      cause: [cause, NOT_REPEATABLE].filter(Boolean).join("; "),
+    };
     return finishRun(job, { ...run, report }, "failed", context);
   }
   const failures = run.failures + (ending === "failed" ? 1 : 0);

@@ -123,10 +123,12 @@ export const JOB_HEAD: c.Codec<JobHead> = c.inline({
   missing: c.list(
     c.record<MissingPeriods>({ start: c.number, end: c.number, hasDeadLetters: c.boolean }),
   ),
+  appended: c.list(PERIOD),
   lastLetterNumber: c.integer,
   memory: c.record<JobHead["memory"]>({
     onlyOn: c.nullable(NODE),
     directoryId: c.string,
+    isBehind: c.boolean,
     lastNodeId: c.nullable(NODE),
   }),
 });

@@ -27,7 +27,7 @@ export type PauseJob = {
   readonly isPaused: boolean;
 };
 
-/** Accepts the losses of the runs up to a number. */
+/** Accepts the losses and the missing periods of the runs up to a number. */
 export type DismissJobLoss = {
   readonly type: "dismiss_job_loss";
   readonly jobId: string;

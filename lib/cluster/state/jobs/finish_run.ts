@@ -1,8 +1,8 @@
 /** What the end of a run changes in its job. */
 import { JOB_LIMITS } from "../../../base/mod.ts";
-import type { Period } from "../../../model/job/mod.ts";
 import type { ApplyContext } from "../command.ts";
 import { findReplayedLetters, type Job, type MissingPeriods, type RunResult } from "./job.ts";
+import { withoutPeriod, withRange } from "./ranges.ts";
 import { estimateRunBytes, type Run, type RunStatus } from "./run.ts";
 
 export function finishRun(
@@ -58,36 +58,17 @@ function findFailure(
 
 function updateMissing(
   { missing, spec: { traits } }: Job,
-  { period, slot }: Run,
+  { period }: Run,
   status: RunStatus,
 ): readonly MissingPeriods[] {
   if (period === undefined || !traits.usesPeriod) return missing;
-  // Whoever cancels a backfill or a run by hand does not want that period.
-  if (status === "cancelled" && slot === undefined) return missing;
-  const others = missing.flatMap((it) => subtract(it, period));
   const hasDeadLetters = status === "dead_letters";
-  if (status === "succeeded" || (hasDeadLetters && !traits.replaces)) return others;
-  return join([...others, { ...period, hasDeadLetters }].sort((a, b) => a.start - b.start));
-}
-
-function subtract(range: MissingPeriods, { start, end }: Period): MissingPeriods[] {
-  const before = { ...range, end: Math.min(range.end, start) };
-  const behind = { ...range, start: Math.max(range.start, end) };
-  return [before, behind].filter((it) => it.start < it.end);
-}
-
-/** Joins neighbours, and the oldest ranges beyond the limit. */
-function join(ranges: readonly MissingPeriods[]): MissingPeriods[] {
-  const joined: MissingPeriods[] = [];
-  for (const [index, range] of ranges.entries()) {
-    const last = joined.at(-1);
-    const isNeighbour = last?.end === range.start && last.hasDeadLetters === range.hasDeadLetters;
-    if (last === undefined || !(isNeighbour || ranges.length - index >= JOB_LIMITS.missingRanges)) {
-      joined.push(range);
-      continue;
-    }
-    const hasDeadLetters = last.hasDeadLetters && range.hasDeadLetters;
-    joined[joined.length - 1] = { start: last.start, end: range.end, hasDeadLetters };
+  if (status === "succeeded" || (hasDeadLetters && !traits.replaces)) {
+    return withoutPeriod(missing, period);
   }
-  return joined;
+  return withRange(
+    missing,
+    { ...period, hasDeadLetters },
+    (a, b) => a.hasDeadLetters === b.hasDeadLetters,
+  );
 }

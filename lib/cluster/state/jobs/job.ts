@@ -34,6 +34,8 @@ export type JobMemory = {
   readonly onlyOn: NodeId | undefined;
   /** Names the directory on `lastNodeId`, which can be newer than `chunks`. Empty once `chunks` has replaced it. */
   readonly directoryId: string;
+  /** Whether the directory lacks an attempt, since that was on another node. It lasts until a run finishes. */
+  readonly isBehind: boolean;
   /** The node of the last attempt. */
   readonly lastNodeId: NodeId | undefined;
 };
@@ -68,6 +70,8 @@ export type Job = {
   readonly loss: RunResult | undefined;
   /** In order, without overlaps. */
   readonly missing: readonly MissingPeriods[];
+  /** The periods in which a job that is not repeatable may have written rows, in order. */
+  readonly appended: readonly Period[];
   readonly lastLetterNumber: number;
   /** The oldest first. */
   readonly letters: readonly JobLetter[];

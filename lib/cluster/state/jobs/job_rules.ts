@@ -77,7 +77,11 @@ export function checkDeletion(
 }
 
 export function dismissLoss(job: Job, { upTo = Infinity }: DismissJobLoss): Job {
-  return job.loss === undefined || job.loss.number > upTo ? job : { ...job, loss: undefined };
+  const loss = job.loss !== undefined && job.loss.number > upTo ? job.loss : undefined;
+  const missing = (job.result?.number ?? 0) > upTo ? job.missing : [];
+  return loss === job.loss && missing.length === job.missing.length
+    ? job
+    : { ...job, loss, missing };
 }
 
 function checkVersion(
@@ -112,9 +116,16 @@ function createJob(spec: JobSpec, { time, revision }: ApplyContext): Job {
     failure: undefined,
     loss: undefined,
     missing: [],
+    appended: [],
     lastLetterNumber: 0,
     letters: [],
-    memory: { chunks: [], onlyOn: undefined, directoryId: "", lastNodeId: undefined },
+    memory: {
+      chunks: [],
+      onlyOn: undefined,
+      directoryId: "",
+      isBehind: false,
+      lastNodeId: undefined,
+    },
   };
 }
 

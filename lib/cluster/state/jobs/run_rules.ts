@@ -1,8 +1,9 @@
 /** How commands open and cancel runs. */
+import { overlaps, type Period } from "../../../model/job/mod.ts";
 import { type ApplyContext, type CommandRefusal, quote, refuse } from "../command.ts";
 import type { CancelRun, OpenRun, StartBackfill } from "./commands.ts";
 import { addToHistory, finishRun } from "./finish_run.ts";
-import { isJobActive, type Job } from "./job.ts";
+import { isJobActive, type Job, jobIdOf } from "./job.ts";
 import { EMPTY_REPORT, type Run } from "./run.ts";
 
 export function openRun(job: Job, command: OpenRun, context: ApplyContext): Job | CommandRefusal {
@@ -13,6 +14,8 @@ export function openRun(job: Job, command: OpenRun, context: ApplyContext): Job 
     return refuse("failed_precondition", message);
   }
   if (!isDue(job, command)) return refuse("aborted", `job ${quote(jobId)} has changed meanwhile`);
+  const refusal = trigger === "manual" && period ? checkAppended(job, period) : undefined;
+  if (refusal !== undefined) return refusal;
   const run = createRun(job.lastRunNumber + 1, command, context);
   const history = skipped === undefined ? job.history : addToHistory(job.history, {
     ...run,
@@ -36,7 +39,7 @@ export function startBackfill(job: Job, { jobId, range }: StartBackfill): Job | 
     return refuse("failed_precondition", message);
   }
   if (job.backfill === undefined && job.current?.trigger !== "backfill") {
-    return { ...job, backfill: range };
+    return checkAppended(job, range) ?? { ...job, backfill: range };
   }
   const message = `job ${quote(jobId)} has a backfill; wait for it, or cancel it`;
   return refuse("failed_precondition", message);
@@ -60,6 +63,25 @@ export function cancelRun(
   if (!isSeen) return stopped;
   if (current.status === "waiting") return finishRun(stopped, current, "cancelled", context);
   return { ...stopped, current: { ...current, isCancelling: true } };
+}
+
+/** A job that only appends must not run a period twice. That includes one whose slot is still to come. */
+function checkAppended(job: Job, range: Period): CommandRefusal | undefined {
+  if (job.spec.traits.isRepeatable) return undefined;
+  const start = job.periodEnd ?? job.openedUpTo;
+  const taken = [...job.appended, ...job.backfill ? [job.backfill] : []].some((it) =>
+    overlaps(it, range)
+  );
+  if (!taken && range.end <= start) return undefined;
+  const reason = taken
+    ? "has added rows of that time already"
+    : "adds the rows of that time at its slot";
+  return refuse(
+    "failed_precondition",
+    `job ${
+      quote(jobIdOf(job))
+    } ${reason}, and would add them twice; give its sink replaceWhere, replace or a key`,
+  );
 }
 
 /** Whether the job is still as the sender has seen it. */

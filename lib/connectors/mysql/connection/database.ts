@@ -21,6 +21,8 @@ export class Client {
     this.link.execute(sql, this.wait);
 }
 
+const CANCEL_MS = 2_000;
+
 /** The connections of one step. */
 export class Database implements Disposable {
   /** Can refuse the server of a new connection. */
@@ -58,6 +60,22 @@ export class Database implements Disposable {
     } catch (error) {
       link[Symbol.dispose]();
       throw error;
+    }
+  }
+
+  /** Ends the statement of a link, which the server continues after a disconnect. It gives up quickly, and never throws. */
+  async cancel({ server, threadId }: Link): Promise<void> {
+    const stop = new AbortController();
+    const { signal } = stop;
+    const cancelStop = this.context.timers.after(CANCEL_MS, () => stop.abort());
+    try {
+      using other = await this.connect(signal);
+      // Behind a load balancer, that number can be the connection of someone else.
+      if (other.server.id === server.id) await other.execute(`kill query ${threadId}`, { signal });
+    } catch {
+      // The statement has ended, or the server is unreachable.
+    } finally {
+      cancelStop();
     }
   }
 

@@ -114,6 +114,11 @@ export class Link implements Disposable {
     }
   }
 
+  /** Names the connection in `kill`. */
+  get threadId(): number {
+    return this.connection.threadId;
+  }
+
   get isOpen(): boolean {
     return this.#error === undefined;
   }

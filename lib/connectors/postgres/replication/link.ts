@@ -19,6 +19,8 @@ export type Wait = Partial<Pick<TimeLimit, "waitsFor" | "limitMs" | "slowMs">>;
 
 export type SnapshotSettings = {
   readonly mayWrite?: boolean;
+  /** Whether the server ends a statement when the connection closes. Otherwise it notices that only with the next row. */
+  readonly endsWithClient?: boolean;
   readonly own?: Readonly<Record<string, string | number>>;
 };
 
@@ -31,6 +33,10 @@ const SETTINGS = {
   // A policy then is an error, instead of hiding rows.
   row_security: "off",
 };
+/** PostgreSQL has the setting since version 14, and refuses it on some systems. */
+const CHECK_CLIENT = `case when version() ilike '%linux%' then ${
+  setKnown({ client_connection_check_interval: "1s" }, true).join()
+} end`;
 /** Rows take several times their size in memory. */
 const READ_AHEAD_BYTES = STEP_LIMITS.pushBytes / 4;
 const GATHER_MS = 5;
@@ -93,7 +99,7 @@ export class Link implements Disposable {
     server: ServerOptions,
     context: StepContext,
     signal: AbortSignal,
-    { mayWrite = false, own = {} }: SnapshotSettings = {},
+    { mayWrite = false, endsWithClient = false, own = {} }: SnapshotSettings = {},
   ): Promise<Link> {
     const parsed = parseUrl(server.url, context.env, server);
     const options = new Map([["application_name", READER_NAME], ...parsed.options]);
@@ -104,6 +110,7 @@ export class Link implements Disposable {
     const settings = [
       ...setFormats(parsed, true),
       ...setKnown({ ...SETTINGS, jit: "off", ...own }, true),
+      ...endsWithClient ? [CHECK_CLIENT] : [],
     ];
     link.#settingsSql = `${noteServerZone(parsed)}; select ${settings.join()}`;
     link.beginSql = `begin ${mayWrite ? "" : "read only "}isolation level repeatable read; ` +
