@@ -14,7 +14,7 @@ spec: { source: ${source}, sink: { stdout: {} }, ${options} }
 `;
 }
 
-/** Its slot is at the start of a year, so it does not come during a test. */
+/** A schedule whose slot is at the start of a year, and so does not come during a test. */
 export const YEARLY = 'schedule: { cron: "@yearly", timeZone: Europe/Berlin }';
 
 /** A source that uses the period of its run. */

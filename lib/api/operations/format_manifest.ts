@@ -32,7 +32,7 @@ export function formatManifest(config: PipelineConfig__Output): string | undefin
   return formatDocuments(config, documentsOf(config));
 }
 
-/** As `formatManifest`. */
+/** Returns the YAML of a job, or undefined if no manifest can express it. */
 export function formatJobManifest({ pipeline, settings }: JobConfig__Output): string | undefined {
   if (pipeline === null) return undefined;
   const [first, ...steps] = documentsOf(pipeline);

@@ -86,7 +86,7 @@ export const SHELLS = ["bash", "zsh", "fish"] as const;
 
 /** The arguments `pipeline ID`. */
 export const PIPELINE: Argument = { name: "pipeline", isRequired: true, choices: ["pipeline"] };
-/** As `PIPELINE`, for a command that also takes `job ID`. */
+/** The keyword of a command that takes `pipeline ID` or `job ID`. */
 export const PIPELINE_OR_JOB: Argument = {
   name: "KIND",
   isRequired: true,

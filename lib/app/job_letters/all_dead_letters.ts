@@ -28,7 +28,7 @@ type Access = DeadRecordAccess & SearchAccess;
 type Change = Parameters<Access["replayDeadLetters"]>;
 type Progress = ReturnType<Access["replayDeadLetters"]>;
 
-/** Stands for the replicated state in cursors and dead letters. The ids of nodes start at 1. */
+/** The node id of a job's dead letters, also in cursors. The ids of nodes start at 1. */
 const NO_NODE = 0 as NodeId;
 const FIRST_NODE = 1;
 

@@ -4,7 +4,7 @@ import { isStandardInput } from "../../formats/mod.ts";
 import { findStep } from "./steps.ts";
 
 export type NodeNeed = {
-  /** As those of `validatePipeline`. */
+  /** The path of the stage, in the form of `validatePipeline`. */
   readonly path: string;
   /** Starts with the stage. */
   readonly message: string;

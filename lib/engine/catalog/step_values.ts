@@ -45,7 +45,7 @@ const SAMPLES: StepValues = {
   period: SAMPLE_PERIOD,
 };
 
-/** Stands for an option whose text is not known yet. Every check accepts a reference. */
+/** Replaces the value of an option whose text is not known yet. Every check accepts a reference. */
 const UNKNOWN_VALUE = JSON.stringify({ env: "X" });
 export const NO_PERIOD = "uses a period, which only a `kind: Job` with a schedule has";
 

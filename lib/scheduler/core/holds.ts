@@ -21,9 +21,9 @@ export type Hold = {
 
 /** What a run needs of the jobs before it. */
 export type Need = {
-  /** Their slots up to this time must have ended. */
+  /** The slots of those jobs must have ended up to this time. */
   readonly upTo: Millis;
-  /** The same for jobs that use periods, each of whose slots adds other rows. */
+  /** The time for those that use periods, each of whose slots adds other rows. */
   readonly periodsUpTo: Millis;
   readonly period: Period | undefined;
 };

@@ -5,7 +5,7 @@ import type { HttpApiClient } from "../../support/http_api.ts";
 import { jobManifest, PERIOD_SOURCE, YEARLY } from "../../support/job_manifests.ts";
 import { until } from "../../support/until.ts";
 
-/** Its runs fail, since the source does not exist, and then wait for an hour. */
+/** Calls each route of jobs. The runs fail, since the source does not exist, and then wait for an hour. */
 export async function useJobRoutes(api: HttpApiClient): Promise<void> {
   const id = "yearly";
   const manifest = jobManifest(id, `${YEARLY}, backoff: 1h`, PERIOD_SOURCE);

@@ -13,7 +13,7 @@ import { runPipelines } from "./run_pipelines.ts";
 
 export type PlannedJob = {
   readonly job: CompiledJob;
-  /** One for each run; undefined for a job that uses none. */
+  /** The period of each run; undefined for a job that uses none. */
   readonly periods: readonly (Period | undefined)[];
 };
 

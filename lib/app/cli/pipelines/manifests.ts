@@ -46,7 +46,7 @@ export async function readPipelines(
   return [...pipelines, ...jobs];
 }
 
-/** As `readValidManifests`. Steps that are not in the manifests are looked up on the server. */
+/** Reads valid manifests, or throws CommandError. Steps that are not in the manifests are looked up on the server. */
 export async function readManifestsFor(
   paths: readonly string[],
   listServed: () => Promise<readonly PipelineSpec[]>,

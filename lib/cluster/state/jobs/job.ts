@@ -49,7 +49,7 @@ export type Job = {
   readonly isPaused: boolean;
   /** Each slot up to this time has a run, is skipped, or precedes the schedule. */
   readonly openedUpTo: Millis;
-  /** The same, and their runs have ended. */
+  /** Each slot up to this time is skipped, or its run has ended. */
   readonly endedUpTo: Millis;
   /** Where the period of the next slot starts; undefined before the first. */
   readonly periodEnd: Millis | undefined;

@@ -21,7 +21,7 @@ export type RunStatus = typeof RUN_STATUSES[number];
 /** What a run has done to one table, or with one file. */
 export type TableReport = {
   readonly name: string;
-  /** As the `action` of a load in `once -o json`. */
+  /** The `action` of a load in `once -o json`, or `written`. */
   readonly action: string;
   readonly rows: number;
   readonly dead: number;

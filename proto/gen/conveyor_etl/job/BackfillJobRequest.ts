@@ -9,7 +9,7 @@ export interface BackfillJobRequest {
   "from"?: string;
   "to"?: string;
   /**
-   * As in RunJobRequest.
+   * The call fails if the job has another version, or another last run.
    */
   "expected_version"?: number;
   "expected_last_run"?: number;
@@ -26,7 +26,7 @@ export interface BackfillJobRequest__Output {
   "from": string;
   "to": string;
   /**
-   * As in RunJobRequest.
+   * The call fails if the job has another version, or another last run.
    */
   "expected_version"?: number;
   "expected_last_run"?: number;

@@ -33,7 +33,7 @@ export interface Run {
    */
   "status"?: string;
   /**
-   * Its slots, period or trigger in words, in the time zone of the job.
+   * The slots, period or trigger in words, in the time zone of the job.
    */
   "subject"?: string;
   "slot"?: _google_protobuf_Timestamp | null;
@@ -46,7 +46,7 @@ export interface Run {
   "started_at"?: _google_protobuf_Timestamp | null;
   "ended_at"?: _google_protobuf_Timestamp | null;
   /**
-   * Of the last attempt, so far.
+   * The duration of the last attempt, so far.
    */
   "duration_ms"?: number | string | Long;
   /**
@@ -89,7 +89,7 @@ export interface Run__Output {
    */
   "status": string;
   /**
-   * Its slots, period or trigger in words, in the time zone of the job.
+   * The slots, period or trigger in words, in the time zone of the job.
    */
   "subject": string;
   "slot": _google_protobuf_Timestamp__Output | null;
@@ -102,7 +102,7 @@ export interface Run__Output {
   "started_at": _google_protobuf_Timestamp__Output | null;
   "ended_at": _google_protobuf_Timestamp__Output | null;
   /**
-   * Of the last attempt, so far.
+   * The duration of the last attempt, so far.
    */
   "duration_ms": string;
   /**

@@ -18,7 +18,7 @@ import { selectProgram } from "../../program.ts";
 type Cluster = {
   readonly plane: MemoryPlane;
   readonly dir: string;
-  /** Its words are separated by spaces. */
+  /** The words of `commandLine` are separated by spaces. */
   readonly cli: (commandLine: string, ...args: string[]) => Promise<CommandResult>;
   readonly apply: (manifest: string, flags?: string) => Promise<string>;
 };

@@ -11,7 +11,7 @@ export type StoredManifest = {
 
 type Loaded = { readonly stored?: StoredManifest; readonly error: string };
 
-/** Loads the manifest of a pipeline or job. The id "" stands for a new one. */
+/** Loads the manifest of a pipeline or job. A new one has the id "". */
 export function useManifest(id: string, isJob: boolean): Loaded {
   const [loaded, setLoaded] = useState<Loaded>({ error: "" });
   useEffect(() => {
