@@ -37,6 +37,7 @@ import {
   FEATURE_VERSION,
   ReplicatedState,
 } from "../../lib/cluster/state/mod.ts";
+import { JOB_HISTORY, JOB_SAMPLES } from "../../lib/cluster/state/jobs/fixtures_test.ts";
 import type { DataDir, NoteChange } from "../../lib/cluster/storage/mod.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { pipelineOf } from "../support/pipelines.ts";
@@ -293,7 +294,7 @@ const NEWER_FIELDS: readonly Command[] = [
 async function sampleCommands(): Promise<Samples["commands"]> {
   const commands: Record<string, string[]> = {};
   const generated = await fc.sample(command, { numRuns: 20_000, seed: 1 });
-  for (const sample of [...generated, ...OTHER_COMMANDS]) {
+  for (const sample of [...generated, ...OTHER_COMMANDS, ...Object.values(JOB_SAMPLES)]) {
     const encoded = base64(encodeCommand({ at: 1_000, command: sample }));
     const known = commands[sample.type] ??= [];
     if (known.length < 3 && encoded.length < 1_500) known.push(encoded);
@@ -312,7 +313,7 @@ async function sampleSnapshots(): Promise<string[]> {
     histories.push(...await fc.sample(history, { numRuns: 300, seed: 1 }));
   }
   histories.push([{ type: "raise_feature_version", version: FEATURE_VERSION }], RETENTION_HISTORY);
-  histories.push(WORKER_HISTORY, PAUSE_HISTORY);
+  histories.push(WORKER_HISTORY, PAUSE_HISTORY, JOB_HISTORY);
   return histories.flatMap((history) => {
     const state = new ReplicatedState();
     history.forEach((command, i) => state.apply({ at: 1_000 + i, command }, i + 1));

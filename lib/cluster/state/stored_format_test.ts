@@ -4,11 +4,11 @@
  */
 import assert from "node:assert/strict";
 import { concatBytes, nodeId } from "../../base/mod.ts";
-import type { JobSpec } from "../../model/job/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import type { Command, CommandType, Outcome } from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
 import { FULL_PIPELINE, FULL_SPEC, Replica, spec } from "./fixtures_test.ts";
+import { JOB_HISTORY, JOB_SAMPLES } from "./jobs/fixtures_test.ts";
 import { encodeSnapshot } from "./snapshot/encoder.ts";
 import type { ServiceHealth } from "./services/service.ts";
 import type { ReplicatedState } from "./state.ts";
@@ -47,22 +47,6 @@ const SPEC = {
   ...FULL_PIPELINE,
   stages: FULL_PIPELINE.stages.slice(0, 1),
   description: "",
-};
-
-const ATTEMPT = { jobId: "j", attemptId: "a" };
-const JOB_SPEC: JobSpec = {
-  pipeline: { ...SPEC, id: "j", stages: [], edges: [], deadLetter: undefined },
-  settings: {
-    schedule: { cron: "c", timeZone: "z" },
-    after: [],
-    retries: 1,
-    backoffMs: 2,
-    timeoutMs: 3,
-    memoryBytes: 4,
-    lateMs: 5,
-    continues: undefined,
-  },
-  traits: { continues: true, usesPeriod: true, replaces: false, isRepeatable: true },
 };
 
 const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly type: Type }> } = {
@@ -241,61 +225,7 @@ const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly ty
   },
   revoke_token: { type: "revoke_token", name: "ci" },
   raise_feature_version: { type: "raise_feature_version", version: 1 },
-  put_job: { type: "put_job", spec: JOB_SPEC, expectedVersion: 2 },
-  delete_job: { type: "delete_job", jobId: "j", expectedVersion: undefined },
-  pause_job: { type: "pause_job", jobId: "j", isPaused: true },
-  dismiss_job_loss: { type: "dismiss_job_loss", jobId: "j", upTo: 3 },
-  start_backfill: { type: "start_backfill", jobId: "j", range: { start: 1, end: 2 } },
-  cancel_run: { type: "cancel_run", jobId: "j", number: 3 },
-  open_run: {
-    type: "open_run",
-    jobId: "j",
-    version: 1,
-    lastRunNumber: 0,
-    trigger: "schedule",
-    slot: 5_000,
-    period: { start: 3, end: 4 },
-    skipped: { first: 5, last: 6, count: 7 },
-    isFromStart: true,
-  },
-  start_attempt: {
-    type: "start_attempt",
-    ...ATTEMPT,
-    version: 1,
-    number: 2,
-    attempts: 0,
-    nodeId: nodeId(4),
-    leaseMs: 5,
-  },
-  renew_attempt: { type: "renew_attempt", ...ATTEMPT, finished: 1, share: 0.5, log: "l" },
-  end_attempt: {
-    type: "end_attempt",
-    ...ATTEMPT,
-    ending: "incorrect",
-    mayHaveWritten: true,
-    report: {
-      finished: 1,
-      share: undefined,
-      delivered: 2,
-      filtered: 3,
-      dead: 4,
-      tables: [{ name: "t", action: "new", rows: 5, dead: 6, cursor: "c" }],
-      error: "e",
-      cause: "c",
-      log: "l",
-    },
-    upload: { uploadId: "u", parts: 1 },
-    isKeptOnNode: false,
-    removedLetters: [7],
-  },
-  expire_attempt: { type: "expire_attempt", ...ATTEMPT, renewals: 1 },
-  add_job_letters: { type: "add_job_letters", ...ATTEMPT, letterCount: 0, lines: ["l"] },
-  change_job_letters: {
-    type: "change_job_letters",
-    jobId: "j",
-    discarded: [2],
-    replayed: [{ number: 1, line: "m" }],
-  },
+  ...JOB_SAMPLES,
 };
 
 /** The encoded records, without version and time. */
@@ -504,17 +434,7 @@ Deno.test("the encoding of the removal of a node that never started is stable", 
 
 Deno.test("the snapshot of a job is stable", () => {
   const replica = new Replica();
-  const commands: Command[] = [
-    { ...COMMANDS.put_job, expectedVersion: 0 },
-    COMMANDS.open_run,
-    COMMANDS.start_attempt,
-    COMMANDS.add_job_letters,
-    { ...COMMANDS.stage_checkpoint, part: 0 },
-    COMMANDS.end_attempt,
-    COMMANDS.start_backfill,
-    COMMANDS.change_job_letters,
-  ];
-  for (const command of commands) assert.ok(replica.apply(command).outcome.ok, command.type);
+  for (const command of JOB_HISTORY) assert.ok(replica.apply(command).outcome.ok, command.type);
   const snapshot = concatBytes([...encodeSnapshot(replica.state.freeze(), 1_000)]);
   assert.equal(
     hexOf(snapshot),
