@@ -57,7 +57,9 @@ export class Company implements AsyncDisposable {
 
   /** Node 1 has the folder. Its load has no key, so the target shows every repeat. */
   manifests(cron: string): string {
-    const common = `\n  schedule: { cron: "${cron}" }\n  retries: 2\n  backoff: 200ms`;
+    const timing = `\n  schedule: { cron: "${cron}" }\n  backoff: 200ms`;
+    // The faults seek out running attempts, and so can strike one run several times.
+    const common = `${timing}\n  retries: 8`;
     const into = (table: string, more = "") =>
       `\n  sink: { postgres: { url: { env: BI }, table: ${table}, create: true${more} } }`;
     return [
@@ -75,7 +77,7 @@ export class Company implements AsyncDisposable {
       ),
       manifestOf(
         "api",
-        `${common}\n  source: { poll: { url: "\${env.API}/items?after=\${since}", headers: { Authorization: { env: TOKEN } }, since: { field: id, start: 0 } } }${
+        `${timing}\n  source: { poll: { url: "\${env.API}/items?after=\${since}", headers: { Authorization: { env: TOKEN } }, since: { field: id, start: 0 } } }${
           into("items", ", key: [id]")
         }`,
       ),
