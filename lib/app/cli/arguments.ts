@@ -101,12 +101,13 @@ function splitOffProgram(
 
 /**
  * Accepts `get pipeline` for `get pipelines`, and `describe orders` for `describe pipeline orders`.
+ * A pipeline can have the name `job`, so that word alone is a name too.
  */
 function normalize({ arguments: expected }: CliCommand, args: readonly string[]): string[] {
   const { choices = [], defaultChoice } = expected[0] ?? {};
   const keyword = choices.length === 1 ? choices[0] : defaultChoice;
   const isOmitted = keyword !== undefined && args.length === expected.length - 1 &&
-    !choices.some((choice) => isSameWord(choice, args[0]));
+    !isSameWord(keyword, args[0]);
   return (isOmitted ? [keyword, ...args] : args).map((arg, i) =>
     expected[i]?.choices?.find((choice) => isSameWord(choice, arg)) ?? arg
   );
