@@ -5,7 +5,11 @@ const ROOT = fromFileUrl(new URL("..", import.meta.url));
 const SOURCES = "lib/api/web/page";
 
 /** File name of each bundle, and where it starts. */
-export const BUNDLES = { "app.js": "main.tsx", "app.css": "styles.css" } as const;
+export const BUNDLES = {
+  "app.js": "main.tsx",
+  "probe.js": "probe.ts",
+  "app.css": "styles.css",
+} as const;
 
 const BANNER = `/* Generated from ${SOURCES} by "deno task fix". Do not edit. */\n`;
 

@@ -1,4 +1,6 @@
 /** Composes what protects the ports of a node, from its configuration. */
+import { hash } from "node:crypto";
+import { hostname } from "node:os";
 import { join } from "../base/paths/mod.ts";
 import { AuditLog } from "../base/audit/mod.ts";
 import { Authenticator } from "../base/auth/mod.ts";
@@ -123,6 +125,7 @@ export function openNodeAccess(
         clock: systemClock,
         createSecret,
         isSecure: tls.http !== undefined,
+        nodeKey: hash("sha256", `${hostname()} ${node.dataDir} ${node.id}`).slice(0, 8),
       }),
       requiresCertificate: tls.http?.ca !== undefined,
       refreshTokens: async () => {

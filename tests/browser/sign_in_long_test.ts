@@ -14,7 +14,7 @@ testInBrowser("the page asks for a token, and forgets it", (browser) =>
       const url = `http://${(await process.event("serving")).http}`;
       // Addresses of nodes are for clients that have signed in.
       const policyOf = async (headers: Record<string, string>) =>
-        (await fetch(url, { headers })).headers.get("content-security-policy") ?? "";
+        (await fetch(`${url}/probe.js`, { headers })).headers.get("content-security-policy") ?? "";
       assert.doesNotMatch(await policyOf({}), /icon/);
       assert.match(await policyOf({ authorization: `Bearer ${TOKEN}` }), /icon/);
       const { page, errors } = await openPage(browser, `${url}/cluster`);

@@ -8,6 +8,8 @@ export type BrowserSessionsOptions = {
   readonly createSecret: () => string;
   /** Whether browsers connect with TLS. */
   readonly isSecure: boolean;
+  /** Differs between the nodes of a host, which get each other's cookies. */
+  readonly nodeKey: string;
 };
 
 type Session = { readonly identity: Identity; readonly endsAt: Millis };
@@ -21,13 +23,16 @@ type Session = { readonly identity: Identity; readonly endsAt: Millis };
 export class BrowserSessions {
   /** By the value of the cookie, oldest first. */
   readonly #sessions = new Map<string, Session>();
+  /** The value of the cookie, for the identities that `find` returns. */
+  readonly #values = new WeakMap<Identity, string>();
 
   constructor(private readonly options: BrowserSessionsOptions) {}
 
-  /** Signs in: returns the `set-cookie` header. */
+  /** Signs in: returns the `set-cookie` header. Each session needs an identity object of its own. */
   start(identity: Identity): string {
     const { createSecret, clock } = this.options;
     const value = createSecret();
+    this.#values.set(identity, value);
     this.#sessions.set(value, { identity, endsAt: clock.monotonic() + SESSION_LIMITS.durationMs });
     if (this.#sessions.size > SESSION_LIMITS.sessions) {
       const clients = Map.groupBy(this.#sessions, ([, { identity }]) => identity.name).values();
@@ -41,7 +46,16 @@ export class BrowserSessions {
 
   /** `cookies` is the `cookie` header. Undefined if the session has ended or its token is invalid. */
   find(cookies: string | undefined): Identity | undefined {
-    const value = this.#valueIn(cookies);
+    return this.#identityOf(this.#valueIn(cookies));
+  }
+
+  /** Whether the identity is that of a session, and the session has ended. */
+  hasEnded(identity: Identity): boolean {
+    const value = this.#values.get(identity);
+    return value !== undefined && this.#identityOf(value) === undefined;
+  }
+
+  #identityOf(value: string): Identity | undefined {
     const session = this.#sessions.get(value);
     if (session === undefined) return undefined;
     const { authenticator, clock } = this.options;
@@ -59,7 +73,8 @@ export class BrowserSessions {
 
   /** With the prefix `__Host-`, browsers accept the cookie only from this host, over TLS. */
   get #name(): string {
-    return this.options.isSecure ? "__Host-conveyor-session" : "conveyor-session";
+    const { isSecure, nodeKey } = this.options;
+    return `${isSecure ? "__Host-" : ""}conveyor-session-${nodeKey}`;
   }
 
   #cookie(value: string, durationMs: Millis): string {

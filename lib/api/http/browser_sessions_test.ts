@@ -16,7 +16,13 @@ function setUp(isSecure = true) {
     adminTokenHash: () => adminTokenHash,
   });
   const createSecret = () => `secret-${++count}`;
-  const sessions = new BrowserSessions({ authenticator, clock: time, createSecret, isSecure });
+  const sessions = new BrowserSessions({
+    authenticator,
+    clock: time,
+    createSecret,
+    isSecure,
+    nodeKey: "a",
+  });
   const identity = authenticator.identify({ token: ADMIN, certificate: undefined }) as Identity;
   return { time, sessions, identity, changeAdminToken: () => adminTokenHash = hashToken("other") };
 }
@@ -29,7 +35,7 @@ function cookieOf(setCookie: string): string {
 Deno.test("the cookie is for this host only, and scripts cannot read it", () => {
   const { sessions, identity } = setUp();
   const cookie = sessions.start(identity);
-  assert.match(cookie, /^__Host-conveyor-session=secret-1; Path=\/; Max-Age=43200; /);
+  assert.match(cookie, /^__Host-conveyor-session-a=secret-1; Path=\/; Max-Age=43200; /);
   for (const attribute of ["HttpOnly", "SameSite=Strict", "Secure"]) {
     assert.ok(cookie.split("; ").includes(attribute), attribute);
   }
@@ -41,10 +47,12 @@ Deno.test("a session lasts until sign-out, its end, or the end of its token", ()
   const { time, sessions, identity, changeAdminToken } = setUp();
   const [first, second, third] = [1, 2, 3].map(() => cookieOf(sessions.start(identity)));
   assert.equal(sessions.find(first), identity);
-  for (const cookies of [undefined, "", "__Host-conveyor-session=", "__Host-conveyor-session=x"]) {
+  for (
+    const cookies of [undefined, "", "__Host-conveyor-session-a=", "__Host-conveyor-session-a=x"]
+  ) {
     assert.equal(sessions.find(cookies), undefined);
   }
-  assert.match(sessions.end(first), /^__Host-conveyor-session=; .*Max-Age=0/);
+  assert.match(sessions.end(first), /^__Host-conveyor-session-a=; .*Max-Age=0/);
   assert.equal(sessions.find(first), undefined);
   time.stall(SESSION_LIMITS.durationMs - 1);
   assert.equal(sessions.find(second), identity);

@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { contentSecurityPolicy } from "./browser_requests.ts";
 
 export type PageFile = {
   readonly type: string;
@@ -28,15 +27,14 @@ type PageResponse = {
   readonly headers: Readonly<Record<string, string>>;
 };
 
-export function isDocument({ type }: Pick<PageFile, "type">): boolean {
-  return type.startsWith("text/html");
-}
+/** The script with which the page finds out which other nodes respond. */
+export const PROBE_PATH = "/probe.js";
 
 /**
- * The document, which may load the icons of the other nodes: this is how the page finds out which of them
- * respond. Browsers don't keep it, since its headers change with the cluster.
+ * The probe runs as a worker, which has a policy of its own: it may request the icons of the nodes that exist when
+ * it starts. Browsers don't keep it, since its headers change with the cluster.
  */
-export function serveDocument(
+export function serveProbe(
   file: PageFile,
   request: IncomingHttpHeaders,
   nodeUrls: readonly string[],
@@ -44,7 +42,7 @@ export function serveDocument(
   const icons = nodeUrls.map((url) => `${url}/icon.svg`);
   return respond(file, request, {
     "cache-control": "no-store",
-    "content-security-policy": contentSecurityPolicy(icons),
+    "content-security-policy": `default-src 'none'; connect-src ${icons.join(" ")}`.trim(),
   });
 }
 

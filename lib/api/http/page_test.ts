@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { serveDocument, serveFile } from "./page.ts";
+import { serveFile, serveProbe } from "./page.ts";
 
 const FILE = {
   type: "text/javascript",
@@ -22,10 +22,9 @@ Deno.test("a browser that has the current file gets no body", () => {
   assert.deepEqual([status, body], [304, ""]);
 });
 
-Deno.test("the document may load only the icons of the other nodes", () => {
-  const { headers } = serveDocument(FILE, {}, ["http://10.0.0.2:9090", "http://10.0.0.3:9090"]);
+Deno.test("the probe may request only the icons of the other nodes", () => {
+  const { headers } = serveProbe(FILE, {}, ["http://10.0.0.2:9090", "http://10.0.0.3:9090"]);
   const policy = headers["content-security-policy"] ?? "";
-  const images = "img-src 'self' http://10.0.0.2:9090/icon.svg http://10.0.0.3:9090/icon.svg;";
-  assert.ok(policy.includes(images), policy);
-  assert.equal(policy.match(/http:/g)?.length, 2);
+  const icons = "http://10.0.0.2:9090/icon.svg http://10.0.0.3:9090/icon.svg";
+  assert.equal(policy, `default-src 'none'; connect-src ${icons}`);
 });

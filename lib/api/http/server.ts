@@ -22,7 +22,7 @@ import { Senders } from "./senders.ts";
 import { type PostOptions, refuseUnknownHost, servePost } from "./serve_post.ts";
 import type { HttpApi } from "./api/http_api.ts";
 import type { Readiness } from "./readiness.ts";
-import { isDocument, isManualPath, type PageSource, serveDocument, serveFile } from "./page.ts";
+import { isManualPath, type PageSource, PROBE_PATH, serveFile, serveProbe } from "./page.ts";
 import { HTTP_PERMISSIONS, type HttpPath } from "../table/mod.ts";
 
 export type HttpServerOptions = PostOptions & {
@@ -177,8 +177,8 @@ async function route(
   if (page !== undefined && isRead(request)) {
     const refusal = refuseUnknownHost(request, options);
     if (refusal !== undefined) return refusal;
-    if (!isDocument(page)) return serveFile(page, request.headers);
-    return serveDocument(page, request.headers, await findNodeUrls(request, options));
+    if (path !== PROBE_PATH) return serveFile(page, request.headers);
+    return serveProbe(page, request.headers, await findNodeUrls(request, options));
   }
   if (options.posts?.get(path) !== undefined) {
     return {
@@ -212,7 +212,7 @@ function notFound(path: string): string {
     : "not found: use /livez, /readyz, /metrics or /api/openapi.json\n";
 }
 
-/** The document is for everyone, but only clients that have signed in learn the addresses of other nodes. */
+/** The probe is for everyone, but only clients that have signed in learn the addresses of other nodes. */
 async function findNodeUrls(
   request: IncomingMessage,
   { access, nodeUrls }: HttpServerOptions,

@@ -26,7 +26,7 @@ export type SearchIndex = readonly Entry[];
 
 /** Later words are ignored, which bounds the time that a search takes from a node. */
 const MAX_WORDS = 12;
-const QUESTION_WORD = /^(how|what|why|do|does|i|my)$/;
+const FILLER_WORD = /^(how|what|why|do|does|i|my|an?|the|to|of|in|into|from|for|with)$/;
 const EXCERPT_LENGTH = 160;
 const EXCERPT_LEAD = 50;
 const POINTS = { heading: 4, title: 2, phrase: 4 } as const;
@@ -67,11 +67,11 @@ function passagesOf(block: MarkedToken): string[] {
   return [toPlainText([block]).replace(/\s+/g, " ")];
 }
 
-/** Returns the best match first. Letter case and the `s` of a plural are ignored. */
+/** Returns the best match first. Letter case, the `s` of a plural and the ending `ing` are ignored. */
 export function search(index: SearchIndex, query: string): Match[] {
   const words = toWords(query);
   if (words.length === 0) return [];
-  const stems = words.map((word) => word.replace(/(?<=\w{3}[^s])s$/, ""));
+  const stems = words.map((word) => word.replace(/(?<=\w{3}[^s])s$|(?<=\w{4})ing$/, ""));
   return index
     .filter((entry) => isMatch(entry, stems))
     .map((entry) => ({ entry, score: scoreOf(entry, stems, words.join(" ")) }))
@@ -81,10 +81,10 @@ export function search(index: SearchIndex, query: string): Match[] {
     });
 }
 
-/** Leaves out quotes, and the words that only make a question, unless the query has no others. */
+/** Leaves out quotes, and the words that only make a sentence, unless the query has no others. */
 function toWords(query: string): string[] {
   const all = query.toLowerCase().split(/[\s"“”]+|\?$/).filter(Boolean);
-  const telling = all.filter((word) => !QUESTION_WORD.test(word));
+  const telling = all.filter((word) => !FILLER_WORD.test(word));
   return (telling.length > 0 ? telling : all).slice(0, MAX_WORDS);
 }
 

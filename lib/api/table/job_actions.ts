@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { operate } from "../../base/auth/mod.ts";
 import type { CancelJobResponse__Output } from "../../../proto/gen/conveyor_etl/job/CancelJobResponse.ts";
-import { count } from "./fields.ts";
+import { count, message } from "./fields.ts";
 import { required } from "./format.ts";
 import { JOB_SCHEMAS, toPeriodData } from "./job_schemas.ts";
 import { operation } from "./operation.ts";
@@ -17,8 +17,7 @@ const seenJob = () =>
     version: z.uint32().optional().describe(VERSION_RULE),
     last_run: z.uint32().optional().describe("Fail if the last run has another number; 0 for none"),
   });
-const result = () =>
-  z.object({ job_id: z.string(), message: z.string().describe("What has happened, in words") });
+const result = () => z.object({ job_id: z.string(), message });
 const pauseResult = () => result().extend({ is_changed: z.boolean() });
 
 const text = ({ message }: { readonly message: string }): string => message;
@@ -141,6 +140,7 @@ export const JOB_ACTIONS = [
       kind: "action",
       words: ["delete", "job"],
       arguments: { id: "ID" },
+      flags: { version: "if-version" },
       examples: [["Delete a job with its history, state and dead letters", "delete job payments"]],
       text,
     },

@@ -22,7 +22,7 @@ export {
   toJobData,
   toRunData,
 } from "./job_schemas.ts";
-export type { ActionCommand, AnyOperation, ListCommand } from "./operation.ts";
+export type { ActionCommand, ActionFlag, AnyOperation, ListCommand } from "./operation.ts";
 export { type DeclaredOperation, OPERATIONS } from "./operations.ts";
 export {
   HTTP_PERMISSIONS,
@@ -33,5 +33,6 @@ export {
   PERMISSIONS,
   PUSH_PERMISSION,
 } from "./permissions.ts";
+export { DISABLE_PIPELINE } from "./pipelines.ts";
 export type { Services } from "./services.ts";
 export { type GroupOffset, toGroupOffsets } from "./group_offsets.ts";

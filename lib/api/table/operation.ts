@@ -2,6 +2,9 @@ import type { z } from "zod";
 import type { Permission } from "../../base/auth/mod.ts";
 import type { Services } from "./services.ts";
 
+/** The flags that start with `if-` take a count. */
+export type ActionFlag = "stage" | "force" | "if-revision" | "if-version" | "if-backlog";
+
 /** A command that makes one call, and prints a sentence. */
 export type ActionCommand<Input, Output> = {
   readonly kind: "action";
@@ -10,10 +13,12 @@ export type ActionCommand<Input, Output> = {
   /** The name of each argument, by the input that it sets. */
   readonly arguments: { readonly [Key in keyof Input]?: string };
   /** The name of each flag, by the input that it sets. */
-  readonly flags?: { readonly [Key in keyof Input]?: "stage" };
+  readonly flags?: { readonly [Key in keyof Input]?: ActionFlag };
   readonly description?: string;
   readonly examples: readonly (readonly [comment: string, commandLine: string])[];
   text(output: Output, input: Input): string;
+  /** What it prints to standard error. */
+  warning?(output: Output): string | undefined;
   /** What `-o json` prints, if that is not the response of the route. */
   json?(output: Output, input: Input): unknown;
 };

@@ -9,7 +9,6 @@ import {
   EVERYONE,
   ofInstance,
   operate,
-  operatePipeline,
   type Permission,
   PUBLIC,
   READERS,
@@ -107,8 +106,6 @@ const ADMIN: Permissions<"admin"> = {
     isAudited: ({ validate_only, list_obstacles }) => !validate_only || list_obstacles,
     changes: ({ pipeline_id, config }) => ({ pipelineId: pipeline_id || config?.id || "" }),
   },
-  DeletePipeline: operatePipeline(),
-  DisablePipeline: operatePipeline(),
   // It loads both databases, and shows keys.
   VerifyPipeline: operate(({ pipeline_id }) => [pipeline_id]),
   // It shows the schema of the source.

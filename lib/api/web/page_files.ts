@@ -15,6 +15,7 @@ const CONTENT_TYPES = {
   [DOCUMENT]: HTML,
   "app.js": "text/javascript; charset=utf-8",
   [EDITOR]: "text/javascript; charset=utf-8",
+  "probe.js": "text/javascript; charset=utf-8",
   "app.css": "text/css; charset=utf-8",
   "icon.svg": "image/svg+xml",
 } as const;

@@ -150,6 +150,12 @@ const DECLARED_FLAGS = {
   },
   update: { help: "Write the expected results of the cases that do not pass" },
   junit: { value: "FILE", help: "Write a report in JUnit XML" },
+  "if-revision": {
+    value: "N",
+    help: "Fail if the pipeline has another revision; see `describe -o json`",
+  },
+  "if-backlog": { value: "COUNT", help: "Fail if more records wait" },
+  "if-version": { value: "N", help: "Fail if it has another version" },
   stage: { value: "STAGE", help: "Only this stage (default: the whole pipeline)" },
   partition: {
     value: "NUMBER",

@@ -35,15 +35,21 @@ export const OPERATION_COMMANDS: readonly CliCommand[] = OPERATIONS.flatMap((row
       "server",
     ],
     examples: examplesOf(name),
-    load: async () => {
-      const { runDeclared } = await import("./commands/operation.ts");
-      return {
-        run: (invocation, io) =>
-          runDeclared(findOperation(name, invocation.args[0] ?? "") ?? row, invocation, io),
-      };
-    },
+    load: () => loadOperation(name, row),
   };
 });
+
+/** Loads a command whose first argument selects its row. `only` is the row of a command without a keyword. */
+export async function loadOperation(
+  name: string,
+  only?: AnyOperation,
+): ReturnType<CliCommand["load"]> {
+  const { runDeclared } = await import("./commands/operation.ts");
+  return {
+    run: (invocation, io) =>
+      runDeclared(findOperation(name, invocation.args[0] ?? "") ?? only!, invocation, io),
+  };
+}
 
 export function findOperation(name: string, keyword: string): AnyOperation | undefined {
   return OPERATIONS.find(({ command }) =>

@@ -54,7 +54,7 @@ Deno.test("the help of a command has description, usage, examples and flags", as
     out,
     `Delete a pipeline, a job, the checkpoint of a service, or the offsets of a group.
 
-A pipeline that is enabled or has queued records requires --force.
+A pipeline that is enabled, has queued records or comes from --pipelines requires --force.
 
 Usage:
   conveyor-etl-router delete KIND ID [flags]
@@ -77,6 +77,9 @@ Examples:
 
 Flags:
       --force                 Proceed even if records can be lost, skip a step or overwrite newer rows
+      --if-revision N         Fail if the pipeline has another revision; see \`describe -o json\`
+      --if-backlog COUNT      Fail if more records wait
+      --if-version N          Fail if it has another version
   -o, --output FORMAT         Output format: table, json, yaml (default table)
   -s, --server HOST:PORT,...  Addresses of nodes, tried in order (default $CONVEYOR_SERVER or 127.0.0.1:50051)
       --token TOKEN           Token for clusters with authentication (default $CONVEYOR_TOKEN)

@@ -27,8 +27,11 @@ export const API_LIMITS = {
   waitingTrials: 8,
   /** Counters whose rate a node remembers. */
   counters: 100_000,
-  /** A rate is the average of at least this time, and unknown after a longer time than this. */
-  rateWindowMinMs: 900,
+  /** The shortest time between two readings of a counter. */
+  rateReadingMs: 900,
+  /** A rate is the average over this time, so that a slow source does not look idle. */
+  rateWindowMs: 10_000,
+  /** A rate is unknown after a longer time without a reading. */
   rateWindowMaxMs: 30_000,
   /** Streams of events per node, and per network address and identity. */
   streams: 1_000,
@@ -48,6 +51,6 @@ export const API_LIMITS = {
   unreadBytes: 1 * MIB,
   /** A client that has not read an event for this time is disconnected. */
   unreadEventMs: 30_000,
-  /** A comment is sent after this time without an event, so that a lost client is noticed. */
-  keepaliveMs: 10_000,
+  /** A comment is sent after this time without an event, so that each side notices the loss of the other. */
+  keepaliveMs: 2_000,
 } as const;

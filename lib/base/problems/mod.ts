@@ -16,6 +16,7 @@ export {
   PROBLEM_CODES,
   type ProblemCode,
   type ProblemJson,
+  remedyOf,
   textWithDetail,
   toProblemJson,
 } from "./problem.ts";

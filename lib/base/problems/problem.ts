@@ -74,7 +74,7 @@ export function groupProblems<T extends Pick<Problem, "code" | "effect">>(
 }
 
 export function toProblemJson(problem: Problem): ProblemJson {
-  const { code, effect, pipelineId, stageId, nodeId, since, remedy } = problem;
+  const { code, effect, pipelineId, stageId, nodeId, since } = problem;
   return {
     code,
     effect,
@@ -84,8 +84,15 @@ export function toProblemJson(problem: Problem): ProblemJson {
     node: nodeId ?? null,
     since: since === undefined ? null : new Date(since).toISOString(),
     text: textWithDetail(problem),
-    remedy,
+    remedy: remedyOf([problem]),
   };
+}
+
+/** The remedy of the first problem. It names the pipeline in place of `PIPELINE` if all have the same one. */
+export function remedyOf([first, ...others]: readonly [Problem, ...Problem[]]): string {
+  const { remedy, pipelineId } = first;
+  if (pipelineId === undefined || others.some((it) => it.pipelineId !== pipelineId)) return remedy;
+  return remedy.replaceAll(/(?<= )PIPELINE(?=")/g, () => pipelineId);
 }
 
 export function textWithDetail({ text, detail }: Problem): string {

@@ -8,6 +8,7 @@ import {
   type Millis,
   type Problem,
   type ProblemJson,
+  remedyOf,
   toProblemJson,
   withoutRecordData,
 } from "../../base/mod.ts";
@@ -81,7 +82,7 @@ export function formatDetails({ sender, started, ended }: Announcement, maxBytes
     ...groupProblems(started).flatMap((group) => [
       `${group[0].effect}: ${group[0].code}`,
       ...listFirst(group, formatProblem),
-      `  remedy: ${group[0].remedy}`,
+      `  remedy: ${remedyOf(group)}`,
     ]),
     ...groupProblems(ended).flatMap((group) => [
       `ended: ${group[0].code}`,

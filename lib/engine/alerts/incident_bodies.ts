@@ -1,6 +1,12 @@
 /** The bodies for receivers that keep an alert per problem. They pass its text on to chats, so it is inert. */
 import { hash } from "node:crypto";
-import { ALERT_LIMITS, formatProblem, type Millis, type Problem } from "../../base/mod.ts";
+import {
+  ALERT_LIMITS,
+  formatProblem,
+  type Millis,
+  type Problem,
+  remedyOf,
+} from "../../base/mod.ts";
 import { alertIdOf } from "../../cluster/state/mod.ts";
 import {
   type AlertSender,
@@ -37,7 +43,7 @@ export function pagerDutyBodies(announcement: Announcement, routingKey: string):
     class: start.code,
     ...start.pipelineId !== undefined && { component: toInertText(start.pipelineId) },
     ...start.since !== undefined && { timestamp: formatTime(start.since) },
-    custom_details: { effect: start.effect, remedy: toInertText(start.remedy) },
+    custom_details: { effect: start.effect, remedy: toInertText(remedyOf([start])) },
   };
   return [{ ...event, payload }, { ...event, payload: required }];
 }
@@ -45,7 +51,10 @@ export function pagerDutyBodies(announcement: Announcement, routingKey: string):
 export function alertmanagerBodies({ sender, started, ended, wall }: Announcement): AlertBody[] {
   const toAlert = (problem: Problem, endsAt: Millis) => ({
     labels: labelsOf(sender, problem),
-    annotations: { summary: summaryOf(sender, problem), description: toInertText(problem.remedy) },
+    annotations: {
+      summary: summaryOf(sender, problem),
+      description: toInertText(remedyOf([problem])),
+    },
     // An end before the start is refused, and the start can come from the clock of another node.
     startsAt: formatTime(Math.min(problem.since ?? wall, wall)),
     endsAt: formatTime(endsAt),

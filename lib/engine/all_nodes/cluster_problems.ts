@@ -2,7 +2,7 @@ import { type Clock, groupProblems, type Millis, nodeId, type Problem } from "..
 import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
 import { alertIdOf, type Pipeline } from "../../cluster/state/mod.ts";
 import { findJobProblems } from "../../scheduler/core/mod.ts";
-import { findMissingVoter, findNodeProblems } from "../problems/node_problems.ts";
+import { findMissingVoter, findNodeProblems, withoutMajority } from "../problems/node_problems.ts";
 import { findPipelineProblems } from "../problems/pipeline_problems.ts";
 import { type ClusterProgress, findHealthyNodes, type SummaryReport } from "./cluster_progress.ts";
 import type { NodeUsage } from "./messages.ts";
@@ -45,10 +45,11 @@ export class ClusterProblems {
       );
     const pipelines = [...plane.localState.pipelines.values()];
     const ofPipelines = pipelines.flatMap((pipeline) => this.ofPipeline(pipeline, report));
+    const all = groupProblems([...problems, ...ofPipelines, ...this.#ofJobs()]).flat();
     return {
       status,
       usage,
-      problems: groupProblems([...problems, ...ofPipelines, ...this.#ofJobs()]).flat(),
+      problems: status.leaderId === undefined ? all.map(withoutMajority) : all,
     };
   }
 

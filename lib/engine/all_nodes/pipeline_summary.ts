@@ -19,11 +19,15 @@ import {
 
 export const EMPTY_SUMMARY: PipelineSummary = { ledger: EMPTY_LEDGER, oldestWaiting: 0, dead: 0 };
 
-export function summarize({ ledger, onOneDisk, stages }: PipelineStats): PipelineSummary {
-  // Operators know of their pauses; the replicated state has them.
-  const blocked = stages.flatMap((
-    { stageId, blockedBy: message, blockedSince: at = 0, isPaused },
-  ) => message === undefined || isPaused ? [] : { stageId, message, at });
+/** Leaves out pauses: operators know of them, and the replicated state has them. */
+export function findBlocks({ stages }: PipelineStats): StageProblem[] {
+  return stages.flatMap(({ stageId, blockedBy: message, blockedSince: at = 0, isPaused }) =>
+    message === undefined || isPaused ? [] : { stageId, message, at }
+  );
+}
+
+export function summarize(pipeline: PipelineStats): PipelineSummary {
+  const { ledger, onOneDisk, stages } = pipeline;
   const errors = stages.flatMap(({ stageId, lastError: message, lastErrorAt: at = 0 }) =>
     message === undefined ? [] : { stageId, message, at }
   );
@@ -32,7 +36,7 @@ export function summarize({ ledger, onOneDisk, stages }: PipelineStats): Pipelin
     onOneDisk,
     oldestWaiting: Math.max(0, ...stages.map(({ oldestBuffered }) => oldestBuffered)),
     dead: stages.reduce((sum, stage) => sum + stage.dead, 0),
-    blocked: blocked.reduce(earlier, undefined),
+    blocked: findBlocks(pipeline).reduce(earlier, undefined),
     lastError: errors.reduce(later, undefined),
     finishedSources: stages.filter(({ isFinished }) => isFinished).map(({ stageId }) => stageId),
   };

@@ -15,6 +15,7 @@ export function findDelivery(delivery: Delivery, lane: Partition): DeliveryState
   const isBlocked = (id: string): boolean =>
     delivery.runner(id)?.isBlocked === true ||
     delivery.runner(id)?.pauses.has(lane) === true ||
+    delivery.runner(id)?.isSourcePaused(lane) === true ||
     held.holdsOf(id, lane).some(({ state }) => state === "failing");
   if (ids.some(isBlocked)) return "blocked";
   return ids.some((id) => hasBatches(delivery, id, lane) || held.has(id, lane)) ? "busy" : "idle";

@@ -88,7 +88,7 @@ export class PipelineRunner implements PipelinePorts {
   /** The stored pipeline that the plan was made of. */
   #planned: unknown;
   #isDeleted = false;
-  /** Partitions whose records were left for the node of the pipeline. */
+  /** Partitions whose records were left for the node of the pipeline, or for the end of a pause of their source. */
   readonly #skipped = new Set<Partition>();
   readonly #deliveries: Deliveries;
   readonly #openBatches = new OpenBatches();
@@ -167,8 +167,17 @@ export class PipelineRunner implements PipelinePorts {
   onPipelinesChanged(): void {
     this.driver.send({ type: "tick" });
     if (this.#skipped.size === 0 || this.#isElsewhere) return;
-    for (const lane of this.#skipped) this.add(lane);
+    const skipped = [...this.#skipped];
     this.#skipped.clear();
+    for (const lane of skipped) this.add(lane);
+  }
+
+  /** Whether an operator has paused the source stage at which the records of the partition enter. */
+  isSourcePaused({ sourceId }: Partition): boolean {
+    const state = this.options.plane.localState;
+    const pauses = state.pipelines.get(this.routes.spec.id)?.pauses;
+    if (pauses === undefined || pauses.size === 0) return false;
+    return entryStagesFor(this.routes, sourceId, state).some((id) => pauses.has(id));
   }
 
   /** Audits the sinks with `exactlyOnce`. A sink reports what it finds, and an outage shows with its next record. */
@@ -233,7 +242,8 @@ export class PipelineRunner implements PipelinePorts {
     const { backlog, options } = this;
     const { limits, records, events } = options;
     const partition = lane as Partition;
-    if (this.#isElsewhere) this.#skipped.add(partition);
+    const isSkipped = this.#isElsewhere || this.isSourcePaused(partition);
+    if (isSkipped) this.#skipped.add(partition);
     if (events.isStopping || this.#isDeleted || this.isSucceeded) return "later";
     if (!this.#memory.mayTake(request.isFirst)) return "later";
     options.held.check(partition);
@@ -252,7 +262,7 @@ export class PipelineRunner implements PipelinePorts {
       backlog.pipelineId,
       { records: request.records, bytes: limits.batchBytes, needsCopy },
       {
-        isOwner: !this.#isElsewhere && !this.pauses.has(partition) && records.mayDeliver(partition),
+        isOwner: !isSkipped && !this.pauses.has(partition) && records.mayDeliver(partition),
         isOrdered: request.isOrdered,
       },
     );
@@ -346,7 +356,8 @@ export class PipelineRunner implements PipelinePorts {
 
   async discard(lanes: readonly LaneKey[], error: string): Promise<boolean> {
     const { records, plane, limits: { batchRecords, batchBytes: bytes } } = this.options;
-    const paused = this.#findPartitions(this.pauses.partitions);
+    const paused = this.#findPartitions(this.pauses.partitions)
+      .concat([...this.#skipped].filter((it) => this.isSourcePaused(it)));
     for (const partition of [...paused, ...lanes as readonly Partition[]]) {
       const slice = partition.take(this.backlog.pipelineId, { records: batchRecords, bytes }, {
         isOwner: records.mayDeliver(partition),

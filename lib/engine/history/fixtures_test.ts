@@ -11,7 +11,7 @@ export function pipeline(id: string, changes: Partial<Pipeline> = {}, enabled = 
 
 export function reading(values: Partial<Reading>): Reading {
   const zeros = { accepted: 0, delivered: 0, filtered: 0, dead: 0 };
-  return { ...zeros, backlog: 0, lagMs: 0, deadLetters: 0, ...values };
+  return { ...zeros, backlog: 0, lagMs: 0, deadLetters: 0, blocks: [], ...values };
 }
 
 /** `hours` of traffic up to `end`, with a block in every twentieth minute. */
@@ -23,8 +23,8 @@ export function fullHistory(ids: readonly string[], end: number, hours: number):
     const at = start + minute * MINUTE;
     const readings = ids.map((id) => {
       const message = minute % 20 === 19 ? `${id} ${minute} `.padEnd(2_000, "x") : undefined;
-      const blocked = message === undefined ? undefined : { stageId: "sink", message, at };
-      return [id, reading({ accepted: minute * 600, backlog: minute, blocked })] as const;
+      const blocks = message === undefined ? [] : [{ stageId: "sink", message, at }];
+      return [id, reading({ accepted: minute * 600, backlog: minute, blocks })] as const;
     });
     history.sample(new Map(readings), at, MINUTE);
   }

@@ -1,5 +1,5 @@
 import { HISTORY_LIMITS, type Millis } from "../../base/mod.ts";
-import type { Pipeline } from "../../cluster/state/mod.ts";
+import { type Pipeline, WHOLE_PIPELINE } from "../../cluster/state/mod.ts";
 import {
   addEvent,
   eventOf,
@@ -20,12 +20,10 @@ import {
 export const MINUTES = 60;
 const HOUR_MS = MINUTES * MINUTE_MS;
 
+type Block = { readonly stageId: string; readonly message: string; readonly at: Millis };
+
 /** A pipeline on this node. Its counts are the totals of the ledger. */
-export type Reading = Values & {
-  readonly blocked?:
-    | { readonly stageId: string; readonly message: string; readonly at: Millis }
-    | undefined;
-};
+export type Reading = Values & { readonly blocks: readonly Block[] };
 
 export type Hour = {
   /** Hours since 1970. */
@@ -101,7 +99,7 @@ export class History {
       const track = this.saved.tracks.get(id);
       if (track === undefined) continue;
       const before = previous?.get(id);
-      this.#noteBlock(track, before?.blocked, reading.blocked, now);
+      this.#noteBlocks(track, before?.blocks ?? [], reading.blocks, now);
       for (const [i, field] of FIELDS.entries()) {
         const isCount = i < COUNTS.length;
         const base = previous === undefined ? reading[field] : before?.[field] ?? 0;
@@ -175,14 +173,18 @@ export class History {
     track.events.sort((a, b) => a.at - b.at);
   }
 
-  #noteBlock(track: Track, before: Reading["blocked"], blocked: Reading["blocked"], now: Millis) {
-    if (before?.stageId === blocked?.stageId) return;
+  #noteBlocks(track: Track, before: readonly Block[], blocks: readonly Block[], now: Millis): void {
     const { nodeId } = this;
-    if (before !== undefined) {
-      this.#add(track.events, eventOf("unblocked", now, { nodeId, stageId: before.stageId }));
+    const has = (list: readonly Block[], id: string) => list.some((it) => it.stageId === id);
+    for (const { stageId } of before) {
+      // A paused stage does not try, so it is unknown whether the cause is gone.
+      const isPaused = track.known.pauses.some(([id]) => id === WHOLE_PIPELINE || id === stageId);
+      if (isPaused || has(blocks, stageId)) continue;
+      this.#add(track.events, eventOf("unblocked", now, { nodeId, stageId }));
     }
-    if (blocked !== undefined) {
-      this.#add(track.events, eventOf("blocked", blocked.at || now, { nodeId, ...blocked }));
+    for (const block of blocks) {
+      if (has(before, block.stageId)) continue;
+      this.#add(track.events, eventOf("blocked", block.at || now, { nodeId, ...block }));
     }
   }
 

@@ -47,6 +47,24 @@ Deno.test("changes become events once, also while a restarted node replays its l
   assert.deepEqual(typesOf(second), ["created"], "a new pipeline with the same id");
 });
 
+Deno.test("each blocked stage has its events, and a pause unblocks none", () => {
+  const history = new History(1);
+  const sample = (now: number, ...stageIds: string[]) => {
+    const blocks = stageIds.map((stageId) => ({ stageId, message: "down", at: now }));
+    history.sample(new Map([["p", reading({ blocks })]]), now, 1);
+  };
+  history.observe([pipeline("p")], 0, true);
+  sample(1, "a");
+  sample(2, "a", "b");
+  const pauses = new Map([["a", { reason: "", since: 3 }]]);
+  history.observe([pipeline("p", { modifiedRevision: 2, pauses })], 3, true);
+  sample(4);
+  assert.deepEqual(
+    history.read("p", 0).events.map(({ type, stageId }) => `${type} ${stageId}`.trim()),
+    ["created", "blocked a", "blocked b", "paused a", "unblocked b"],
+  );
+});
+
 Deno.test("the size is fixed, and a flapping stage hides no other event", () => {
   const day = fullHistory(["p"], 23 * 60 * MINUTE, 23);
   assert.deepEqual([typesOf(day).length, typesOf(day)[0]], [HISTORY_LIMITS.events, "created"]);
@@ -87,8 +105,8 @@ Deno.test("a node that adopts a history shows what both nodes have shown", () =>
     const history = new History(id);
     history.observe([pipeline("p"), pipeline("idle")], 0, true);
     for (const minute of [0, 1, 70 * id]) {
-      const blocked = minute === 1 ? { stageId: "sink", message: "down", at: id } : undefined;
-      const values = { ...reading({ accepted: minute * id, backlog: id, lagMs: id }), blocked };
+      const blocks = minute === 1 ? [{ stageId: "sink", message: "down", at: id }] : [];
+      const values = { ...reading({ accepted: minute * id, backlog: id, lagMs: id }), blocks };
       history.sample(new Map([["p", values]]), minute * MINUTE, 5_000);
     }
     return history;

@@ -16,6 +16,12 @@ export function describeNoMajority(nodeId: NodeId): Problem {
   return createProblem("no_majority", { nodeId, text: "knows no leader, and accepts no records" });
 }
 
+/** A node can be replaced only with a majority, so without one the remedy is another. */
+export function withoutMajority(problem: Problem): Problem {
+  if (problem.code !== "node_absent" && problem.code !== "records_held") return problem;
+  return { ...problem, remedy: "start the node; without a majority, it cannot be replaced" };
+}
+
 /** `reports` are those of the nodes that have answered all requests. */
 export function findNodeProblems(
   { nodeId: ownId, leaderId, members }: Pick<ClusterStatus, "nodeId" | "leaderId" | "members">,

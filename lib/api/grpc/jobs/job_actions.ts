@@ -5,6 +5,7 @@ import { requestRun } from "../../../scheduler/core/mod.ts";
 import type { JobServiceDefinition } from "../../../../proto/gen/conveyor_etl/job/JobService.ts";
 import type { Call } from "../rpc/call.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
+import { findReturn } from "../rpc/manifest_files.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { checkName, RequestErrors } from "../rpc/validation.ts";
 import { requireJob } from "./find_job.ts";
@@ -20,8 +21,9 @@ type Expectations = { readonly expected_version?: number; readonly expected_last
 export function addJobActions(
   methods: MethodRegistrar,
   { RunJob, BackfillJob, CancelJob, PauseJob, ResumeJob, DeleteJob }: JobServiceDefinition,
-  { plane, clock }: HandlerContext,
+  context: HandlerContext,
 ): void {
+  const { plane, clock } = context;
   const readJob = (jobId: string, { signal }: Call): Promise<Job> =>
     plane.read((state) => requireJob(state, jobId), { consistency: "linearizable", signal });
 
@@ -80,6 +82,11 @@ export function addJobActions(
   methods.unary(DeleteJob, async (request, call) => {
     const { job_id: jobId, expected_version: expectedVersion, expected_dead_letters = Infinity } =
       request;
+    const comeback = await findReturn(context, jobId, call);
+    if (comeback !== undefined) {
+      const message = `job ${comeback}; remove it from that file first`;
+      throw new ConveyorError("failed_precondition", message);
+    }
     const job = await readJob(jobId, call);
     if (job.letters.length > expected_dead_letters) {
       throw changedMeanwhile(job, "more dead letters");

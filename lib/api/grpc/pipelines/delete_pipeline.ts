@@ -5,6 +5,7 @@ import type { DeletePipeline } from "../../../cluster/state/mod.ts";
 import type { DeletePipelineResponse } from "../../../../proto/gen/conveyor_etl/router/DeletePipelineResponse.ts";
 import type { Call } from "../rpc/call.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
+import { findReturn } from "../rpc/manifest_files.ts";
 import { retryUntilReleased } from "../rpc/retry_until_released.ts";
 
 export type OffsetDeletion = Pick<ClusterOffsets, "deleteOffsets">;
@@ -17,21 +18,28 @@ export async function deletePipeline(
   context: HandlerContext,
   offsets: OffsetDeletion,
   command: DeletePipeline,
+  expectedPending: number,
   call: Call,
 ): Promise<DeletePipelineResponse> {
   const { plane, progress } = context;
   const { pipelineId, force } = command;
-  const { records: pending = 0, heldBy: [absent] = [] } = force
-    ? {}
-    : await progress.pending(pipelineId);
-  if (pending > 0) {
-    const error = `pipeline ${JSON.stringify(pipelineId)} has ${pending} pending records; ` +
-      "disable it with drain first, or use force";
+  const name = `pipeline ${JSON.stringify(pipelineId)}`;
+  const comeback = await findReturn(context, pipelineId, call, force ? 0 : undefined);
+  if (comeback !== undefined && !force) {
+    return { success: false, error: `pipeline ${comeback}; remove it from that file first` };
+  }
+  const { records: pending, heldBy: [absent] = [] } = await progress.pending(pipelineId);
+  if (pending > expectedPending) {
+    const message = `${name} has ${pending} pending records by now, not ${expectedPending}`;
+    throw new ConveyorError("aborted", `${message}; check it first`);
+  }
+  if (pending > 0 && !force) {
+    const error =
+      `${name} has ${pending} pending records; disable it with drain first, or use force`;
     return { success: false, error };
   }
-  if (absent !== undefined) {
-    const error =
-      `pipeline ${JSON.stringify(pipelineId)} may have pending records on node ${absent}; ` +
+  if (absent !== undefined && !force) {
+    const error = `${name} may have pending records on node ${absent}; ` +
       "wait until that node is back or another has taken over, set the pipeline's node to one that " +
       "responds, or use force";
     return { success: false, error };
@@ -53,7 +61,8 @@ export async function deletePipeline(
         ...await cleanUp(context, pipelineId, stage),
       ]),
   );
-  return { success: true, error: warnings.flat().join("; ") };
+  if (comeback !== undefined) warnings.push([`pipeline ${comeback}`]);
+  return { success: true, error: warnings.flat().join("; "), pending_records: pending };
 }
 
 /** Returns a warning if something stays in the system that the source has read. */

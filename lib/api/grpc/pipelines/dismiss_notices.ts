@@ -27,7 +27,7 @@ export function addDismissNotices(
     const found = await plane.read((state) => {
       const pipeline = state.pipelines.get(pipelineId);
       if (pipeline === undefined) return state.jobs.get(pipelineId);
-      return { notices: getNotices(state, pipelineId), lost: findLost(state, pipeline) };
+      return { pipeline, notices: getNotices(state, pipelineId), lost: findLost(state, pipeline) };
     }, { consistency: "linearizable", signal: call.signal });
     if (found === undefined) {
       throw new ConveyorError("not_found", `pipeline ${JSON.stringify(pipelineId)} not found`);
@@ -40,6 +40,9 @@ export function addDismissNotices(
         call,
       );
       return { notices: Number(result.changed) };
+    }
+    if (request.expected_losses !== undefined) {
+      await checkLosses(context, found.pipeline, request.expected_losses);
     }
     const { notices: { lastNumber, count, repeats }, lost } = found;
     const upTo = Math.min(lastNumber, Number(request.up_to ?? Infinity));
@@ -58,6 +61,21 @@ export function addDismissNotices(
     const ofSteps = await dismissLosses(context, pipelineId, call);
     return { notices: dismissedCount + ofSteps, lost_partitions: partitions.size };
   });
+}
+
+/** Throws `aborted` if the pipeline has a loss that the client has not seen. */
+async function checkLosses(
+  { progress, problems }: HandlerContext,
+  pipeline: Pipeline,
+  expected: number,
+): Promise<void> {
+  const { id } = pipeline.spec;
+  const report = await progress.summaries?.({ pipelineId: id });
+  const all = (report && problems?.ofPipeline(pipeline, report)) ?? [];
+  const count = all.filter(({ effect }) => effect === "loss").length;
+  if (count <= expected) return;
+  const message = `pipeline ${JSON.stringify(id)} has ${count} losses by now, not ${expected}`;
+  throw new ConveyorError("aborted", `${message}; check them first`);
 }
 
 /** Returns their number. A node stores a loss some seconds after it is listed, so the listed ones are stored first. */

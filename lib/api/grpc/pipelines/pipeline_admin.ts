@@ -4,6 +4,7 @@ import {
   checkPipelineCommand,
   findUnchanged,
   getNotices,
+  getStagePauses,
   type Pipeline,
   type PipelineNotices,
   type ReplicatedState,
@@ -33,6 +34,7 @@ import { requireId } from "../rpc/validation.ts";
 import { awaitFeatures } from "./await_features.ts";
 import { deletePipeline, type OffsetDeletion } from "./delete_pipeline.ts";
 import { addDismissNotices } from "./dismiss_notices.ts";
+import { checkRevision } from "./expected_revision.ts";
 import { getHosting, type Hosting } from "./hosting.ts";
 import { addMirrorAdmin, listObstacles } from "./mirror_admin.ts";
 import * as requests from "./requests.ts";
@@ -49,13 +51,14 @@ export function addPipelineAdmin(
   offsets: OffsetDeletion,
 ): void {
   addCreateAndUpdate(methods, definition, context);
-  methods.unary(
-    definition.DeletePipeline,
-    async (request, call) => {
-      const command = await pinVersion(context, requests.parseDeletePipeline(request), call);
-      return await deletePipeline(context, offsets, command, call);
-    },
-  );
+  methods.unary(definition.DeletePipeline, async (request, call) => {
+    const given = requests.parseDeletePipeline(request);
+    const seen = await checkRevision(context, request, call);
+    const expectedVersion = given.expectedVersion || BigInt(seen?.version ?? 0);
+    const command = await pinVersion(context, { ...given, expectedVersion }, call);
+    const expectedPending = Number(request.expected_pending ?? Infinity);
+    return await deletePipeline(context, offsets, command, expectedPending, call);
+  });
   addEnableAndDisable(methods, definition, context);
   addPauseAndResume(methods, definition, context);
   addDismissNotices(methods, definition, context);
@@ -99,36 +102,46 @@ function addEnableAndDisable(
   context: HandlerContext,
 ): void {
   methods.unary(EnablePipeline, async (request, call) => {
-    await storePipeline(context, requests.parseSetPipelineEnabled(request, true), call);
+    const command = requests.parseSetPipelineEnabled(request, true);
+    await checkRevision(context, request, call);
+    await storePipeline(context, command, call);
     return { success: true };
   });
 
   methods.unary(DisablePipeline, async (request, call) => {
     const command = requests.parseSetPipelineEnabled(request, false);
+    await checkRevision(context, request, call);
     await storePipeline(context, command, call);
     // Pending records are still delivered, whether or not the client waits for it.
     const { records, unreachable } = await context.progress.pending(command.pipelineId);
-    return { success: true, pending_records: records, error: incompleteCountWarning(unreachable) };
+    const pipeline = context.plane.localState.pipelines.get(command.pipelineId);
+    return {
+      success: true,
+      pending_records: records,
+      error: incompleteCountWarning(unreachable),
+      paused: pipeline !== undefined && getStagePauses(pipeline).size > 0,
+    };
   });
 }
 
 function addPauseAndResume(
   methods: MethodRegistrar,
   { PausePipeline, ResumePipeline }: RouterAdminDefinition,
-  { plane }: HandlerContext,
+  context: HandlerContext,
 ): void {
+  const { plane } = context;
   methods.unary(PausePipeline, async (request, call) => {
     const stage = requests.parseStageId(request);
-    await plane.propose(
-      { type: "pause_pipeline", ...stage, reason: "" },
-      call,
-    );
-    return { success: true };
+    await checkRevision(context, request, call);
+    const { result } = await plane.propose({ type: "pause_pipeline", ...stage, reason: "" }, call);
+    return { success: true, unchanged: !result.changed };
   });
 
   methods.unary(ResumePipeline, async (request, call) => {
-    await plane.propose({ type: "resume_pipeline", ...requests.parseStageId(request) }, call);
-    return { success: true };
+    const stage = requests.parseStageId(request);
+    await checkRevision(context, request, call);
+    const { result } = await plane.propose({ type: "resume_pipeline", ...stage }, call);
+    return { success: true, unchanged: !result.changed };
   });
 }
 

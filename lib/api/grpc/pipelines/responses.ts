@@ -45,6 +45,7 @@ export function toPipelineStatus(
   return {
     enabled: spec.enabled,
     version,
+    revision: pipeline.modifiedRevision,
     created_at: toTimestamp(createdAt),
     updated_at: toTimestamp(updatedAt),
     stage_statuses: Object.fromEntries(stages),

@@ -7,7 +7,8 @@ const PROGRAM = "conveyor-etl-router";
 
 type Pipeline = { readonly id: string };
 type Job = { readonly id: string };
-type Stage = Pipeline & { readonly stage_id?: string | undefined };
+type SeenPipeline = Pipeline & { readonly revision?: number | undefined };
+type Stage = SeenPipeline & { readonly stage_id?: string | undefined };
 type Cutover = Pipeline & {
   readonly strict?: boolean | undefined;
   readonly accept?: readonly string[] | undefined;
@@ -24,12 +25,14 @@ export const COMMANDS = {
   listProblems: () => command("get", "problems"),
   listPipelines: () => command("get", "pipelines"),
   getPipeline: ({ id }: Pipeline) => command("describe", "pipeline", id),
-  enablePipeline: ({ id }: Pipeline) => command("enable", "pipeline", id),
-  disablePipeline: ({ id }: Pipeline) => command("disable", "pipeline", id),
-  pausePipeline: ({ id, stage_id }: Stage) =>
-    command("pause", "pipeline", id, ...flag("stage", stage_id)),
-  resumePipeline: ({ id, stage_id }: Stage) =>
-    command("resume", "pipeline", id, ...flag("stage", stage_id)),
+  enablePipeline: ({ id, revision }: SeenPipeline) =>
+    command("enable", "pipeline", id, ...flag("if-revision", revision)),
+  disablePipeline: ({ id, revision }: SeenPipeline) =>
+    command("disable", "pipeline", id, ...flag("if-revision", revision)),
+  pausePipeline: ({ id, stage_id, revision }: Stage) =>
+    command("pause", "pipeline", id, ...flag("stage", stage_id), ...flag("if-revision", revision)),
+  resumePipeline: ({ id, stage_id, revision }: Stage) =>
+    command("resume", "pipeline", id, ...flag("stage", stage_id), ...flag("if-revision", revision)),
   dismissNotices: ({ id }: Pipeline) => command("dismiss", id),
   rereadTable: ({ id, table }: Pipeline & { readonly table: string }) =>
     command("reread", id, table),
@@ -40,8 +43,20 @@ export const COMMANDS = {
   planCutover: (input: Cutover) => cutover(input, "--plan"),
   prepareCutover: (input: Cutover) => cutover(input, "--prepare"),
   finishCutover: (input: Cutover) => cutover(input),
-  deletePipeline: ({ id, force }: Pipeline & { readonly force?: boolean | undefined }) =>
-    command("delete", "pipeline", id, ...(force ? ["--force"] : [])),
+  deletePipeline: (
+    { id, force, revision, backlog }: SeenPipeline & {
+      readonly force: boolean;
+      readonly backlog: number;
+    },
+  ) =>
+    command(
+      "delete",
+      "pipeline",
+      id,
+      ...(force ? ["--force"] : []),
+      ...flag("if-revision", revision),
+      ...flag("if-backlog", backlog),
+    ),
   tapPipeline: ({ id, stage_id, where }: Stage & { readonly where?: string | undefined }) =>
     command("tap", id, ...(stage_id ? [stage_id] : []), ...flag("where", where)),
   peekPipeline: ({ id, where }: Pipeline & { readonly where?: string | undefined }) =>
@@ -55,7 +70,8 @@ export const COMMANDS = {
   cancelJob: ({ id }: Job) => command("cancel", "job", id),
   pauseJob: ({ id }: Job) => command("pause", "job", id),
   resumeJob: ({ id }: Job) => command("resume", "job", id),
-  deleteJob: ({ id }: Job) => command("delete", "job", id),
+  deleteJob: ({ id, version }: Job & { readonly version: number }) =>
+    command("delete", "job", id, ...flag("if-version", version)),
   validateManifest: () => command("apply", "-f", "pipeline.yaml", "--dry-run"),
   applyManifest: () => command("apply", "-f", "pipeline.yaml"),
   listDeadLetters: (letters: DeadLetters) => command("dead", "list", ...selection(letters)),

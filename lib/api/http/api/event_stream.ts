@@ -67,6 +67,7 @@ export class EventStream {
 
   /** `failure` is JSON, and becomes the last event. */
   end(failure?: string): void {
+    if (this.response.writableEnded) return;
     if (failure !== undefined) {
       this.#write(new ServerEvent(`event: failure\ndata: ${failure}\n\n`));
     }
@@ -82,6 +83,7 @@ export class EventStream {
   }
 
   #write(event: ServerEvent): void {
+    if (this.response.writableEnded) return;
     const bytes = this.#isCompressed ? event.compressed : event.plain;
     this.#isClientBehind = !this.response.write(bytes);
     this.#cancelTimer();

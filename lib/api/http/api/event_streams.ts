@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import type { Identity } from "../../../base/auth/mod.ts";
 import { API_LIMITS, ConveyorError, GRPC_LIMITS, type Timers } from "../../../base/mod.ts";
 import type { LocalCallOptions } from "../../grpc/mod.ts";
 import { PAGE_HEADERS } from "../browser_requests.ts";
@@ -9,7 +10,7 @@ import { EventStream } from "./event_stream.ts";
 export class EventStreams {
   /** Streams per client. */
   readonly #counts = new Map<string, number>();
-  #count = 0;
+  readonly #streams = new Map<EventStream, Identity>();
 
   constructor(private readonly options: { readonly access: HttpAccess; readonly timers: Timers }) {}
 
@@ -18,32 +19,42 @@ export class EventStreams {
     const { streams, streamsPerClient, retryStreamMs } = API_LIMITS;
     const client = JSON.stringify([identity.name, address]);
     const ownCount = this.#counts.get(client) ?? 0;
-    if (this.#count >= streams || ownCount >= streamsPerClient) {
+    if (this.#streams.size >= streams || ownCount >= streamsPerClient) {
       const limit = ownCount >= streamsPerClient
         ? `${streamsPerClient} streams of one client`
         : `${streams} streams`;
       const message = `limit of ${limit} reached; close other pages, or use another node`;
       throw new ConveyorError("resource_exhausted", message, retryStreamMs);
     }
-    this.#count++;
     this.#counts.set(client, ownCount + 1);
-    const { timers, access } = this.options;
+    const { timers } = this.options;
     const stream = new EventStream(response, PAGE_HEADERS, timers);
+    this.#streams.set(stream, identity);
     let cancel = () => {};
     const checkIdentity = () => {
-      if (!access.authenticator.isValid(identity)) return stream.end();
+      if (!this.#isValid(identity)) return stream.end();
       cancel = timers.after(GRPC_LIMITS.revalidationIntervalMs, checkIdentity);
     };
     checkIdentity();
     stream.closed.addEventListener("abort", () => {
       cancel();
+      this.#streams.delete(stream);
       this.#remove(client);
     });
     return stream;
   }
 
+  /** Ends the streams of sessions that have ended, without waiting for their next check. */
+  endSignedOut(): void {
+    for (const [stream, identity] of this.#streams) if (!this.#isValid(identity)) stream.end();
+  }
+
+  #isValid(identity: Identity): boolean {
+    const { authenticator, sessions } = this.options.access;
+    return authenticator.isValid(identity) && !sessions.hasEnded(identity);
+  }
+
   #remove(client: string): void {
-    this.#count--;
     const rest = (this.#counts.get(client) ?? 0) - 1;
     if (rest > 0) this.#counts.set(client, rest);
     else this.#counts.delete(client);

@@ -17,7 +17,10 @@ class Response extends EventEmitter {
 }
 
 function openStreams() {
-  const access = { authenticator: { isValid: () => true } } as unknown as HttpAccess;
+  const access = {
+    authenticator: { isValid: () => true },
+    sessions: { hasEnded: () => false },
+  } as unknown as HttpAccess;
   const streams = new EventStreams({ access, timers: new VirtualTime() });
   return (address: string): Response => {
     const response = new Response();

@@ -89,8 +89,11 @@ export class HttpApi {
         return { status: 200, body: getSession(identity, access) };
       case "POST /api/session":
         return await signIn(request, parameters as { token: string }, access);
-      case "DELETE /api/session":
-        return signOut(cookie, access);
+      case "DELETE /api/session": {
+        const result = signOut(cookie, access);
+        this.#streams.endSignedOut();
+        return result;
+      }
       case "GET /api/events": {
         const { watch } = parameters as { watch: string[] };
         const paths = watch.map((path) => [path, parseWatch(path, identity)] as const);

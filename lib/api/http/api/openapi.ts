@@ -24,7 +24,7 @@ export function openApiDocument(version: string): Record<string, unknown> {
       schemas: { Error: schemaOf(error, "output") },
       securitySchemes: {
         token: { type: "http", scheme: "bearer" },
-        session: { type: "apiKey", in: "cookie", name: "conveyor-session" },
+        session: { type: "apiKey", in: "cookie", name: "conveyor-session-NODE" },
       },
     },
   };

@@ -37,7 +37,6 @@ const cutoverInput = pipelineId.extend({
   accept: z.array(z.string()).optional()
     .describe("Missing objects to accept, by name; `*` matches any characters"),
 });
-const changed = z.object({ pipeline_id: z.string() });
 
 export const ROUTES = {
   "GET /api/openapi.json": {
@@ -90,7 +89,10 @@ export const ROUTES = {
     summary: "List pipelines with their state",
     roles: admin.ListPipelineSummaries.roles,
     input: none,
-    output: z.object({ pipelines: z.array(pipelines.pipelineSummary) }),
+    output: z.object({
+      pipelines: z.array(pipelines.pipelineSummary),
+      unreachable_nodes: unreachable.describe("Nodes whose records are not counted"),
+    }),
     command: COMMANDS.listPipelines,
     isWatchable: true,
   },
@@ -101,24 +103,6 @@ export const ROUTES = {
     output: pipelines.pipeline,
     command: COMMANDS.getPipeline,
     isWatchable: true,
-  },
-  "DELETE /api/pipelines/{id}": {
-    summary: "Delete a pipeline",
-    roles: admin.DeletePipeline.roles,
-    input: pipelineId.extend({
-      force: z.stringbool().optional().describe("Also if it is enabled or has a backlog"),
-    }),
-    output: changed.extend({
-      warning: z.string().optional().describe("What remains of it, and how to remove that"),
-    }),
-    command: COMMANDS.deletePipeline,
-  },
-  "POST /api/pipelines/{id}/disable": {
-    summary: "Accept no more records for a pipeline; accepted ones are still delivered",
-    roles: admin.DisablePipeline.roles,
-    input: pipelineId,
-    output: changed.extend({ backlog: z.int() }),
-    command: COMMANDS.disablePipeline,
   },
   "POST /api/pipelines/{id}/verify": {
     summary: "Compare the tables of a mirror with their source",

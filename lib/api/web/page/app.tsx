@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Cluster } from "../../http/api/contract.ts";
-import { call } from "./api/client.ts";
 import { interruption, useLive } from "./api/live.ts";
 import { Badge, Notice } from "./components/basics.tsx";
 import { ActionDialog } from "./components/dialog.tsx";
 import { KeyboardHelp } from "./components/help.tsx";
+import { PermissionNotice, SignedIn } from "./components/identity.tsx";
 import { InterruptionNotice } from "./components/interruption.tsx";
-import { Toast } from "./components/toast.tsx";
+import { Toasts } from "./components/toast.tsx";
 import { formatCount } from "./format.ts";
 import { ApplyPage } from "./pages/apply/page.tsx";
 import { ClusterPage } from "./pages/cluster/page.tsx";
@@ -19,7 +19,7 @@ import { PipelinesPage } from "./pages/pipelines/page.tsx";
 import { ServicesPage } from "./pages/services/page.tsx";
 import { SignInPage } from "./pages/sign_in.tsx";
 import { addressOf, path } from "./state/address.ts";
-import { isSignedOut, session } from "./state/session.ts";
+import { isSignedOut } from "./state/session.ts";
 
 type View = {
   readonly title: string;
@@ -44,7 +44,7 @@ export function App(): JSX.Element {
         <main>
           <SignInPage />
         </main>
-        <Toast />
+        <Toasts />
       </>
     );
   }
@@ -81,32 +81,19 @@ function Frame(): JSX.Element {
           <a href={addressOf(["manual"])} target="_blank">Manual</a>
         </nav>
         <ClusterBadge />
-        {session.value?.needs_token && (
-          <button
-            type="button"
-            class="btn"
-            onClick={() => void signOut()}
-          >
-            Sign out
-          </button>
-        )}
+        <SignedIn />
       </header>
       <main id="main" tabIndex={-1}>
         <InterruptionNotice />
         <OpenAccessNotice />
-        <OtherUserNotice />
+        <PermissionNotice />
         <Page />
       </main>
       <ActionDialog />
       <KeyboardHelp />
-      <Toast />
+      <Toasts />
     </>
   );
-}
-
-async function signOut(): Promise<void> {
-  await call("DELETE /api/session", {});
-  isSignedOut.value = true;
 }
 
 function OpenAccessNotice(): JSX.Element | null {
@@ -115,16 +102,6 @@ function OpenAccessNotice(): JSX.Element | null {
   return (
     <Notice state="paused" title="This node runs with --insecure">
       Everyone who can reach it has full access.
-    </Notice>
-  );
-}
-
-function OtherUserNotice(): JSX.Element | null {
-  if (!session.value?.is_other_user) return null;
-  return (
-    <Notice state="paused" title="This page is read-only, and shows no payloads">
-      The node has no tokens, so it obeys only the user who runs it. On Linux, run the browser as
-      that user. On macOS and Windows, open the link that the node printed at its last start.
     </Notice>
   );
 }
@@ -147,7 +124,9 @@ function ClusterBadge(): JSX.Element {
 }
 
 function clusterState({ nodes, leader_id: leader, node_id: id }: Cluster) {
-  const absent = nodes.filter((node) => !node.is_healthy).map((node) => node.id);
+  const absent = nodes.filter((node) => !node.is_healthy && node.role !== "awaited").map((node) =>
+    node.id
+  );
   if (leader === null) return { state: "blocked", children: "No leader" } as const;
   if (absent.length === 0) return { state: "flowing", children: `Node ${id}` } as const;
   const names = `Node${absent.length === 1 ? "" : "s"} ${absent.join(", ")}`;

@@ -30,6 +30,13 @@ addEventListener("hashchange", () => {
   if (location.hash.startsWith("#token=")) location.reload();
 });
 
+// The second click of a double click would hit whatever the first one has put in its place.
+addEventListener("click", (event) => {
+  if (event.detail < 2 || !(event.target as Element).closest?.("button.btn")) return;
+  event.preventDefault();
+  event.stopPropagation();
+}, { capture: true });
+
 escapeBidiOnRender();
 render(<App />, document.body);
 

@@ -1,9 +1,11 @@
 import { runOperation } from "../../../api/operations/run_operation.ts";
 import type { ActionCommand, AnyOperation, ListCommand } from "../../../api/table/mod.ts";
+import { ACTION_FLAGS, readActionFlag } from "../action_flags.ts";
 import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
+import { escapeControlCharacters } from "../output/format.ts";
 import { printResult } from "../output/output.ts";
 import { formatTable } from "../output/table.ts";
 import { readAllPages } from "../read_all_pages.ts";
@@ -20,16 +22,21 @@ export async function runDeclared(
 ): Promise<number> {
   const { command } = row;
   if (command === undefined) throw new Error(`${row.method} has no command`);
-  const hasStage = command.kind === "action" && command.flags !== undefined;
-  if (invocation.flagValues.has("stage") && !hasStage) {
-    throw new UsageError("--stage: is only for pipelines");
+  const flags = command.kind === "action" ? Object.values(command.flags ?? {}) : [];
+  // All kinds of `delete` accept --force, though only pipelines need it.
+  const foreign = ACTION_FLAGS.find((flag) =>
+    flag !== "force" && invocation.flagValues.has(flag) && !flags.includes(flag)
+  );
+  if (foreign !== undefined) {
+    const owner = foreign === "if-version" ? "jobs" : "pipelines";
+    throw new UsageError(`--${foreign}: is only for ${owner}`);
   }
   const args = invocation.args.slice(command.words.length - 1);
   const { data, text } = await withClient(invocation.servers, io, (client) => {
     const run: Run = (input) => runOperation(row, input, client);
     return command.kind === "list"
       ? list(command, args, run)
-      : act(command, { ...invocation, args }, run);
+      : act(command, { ...invocation, args }, run, io);
   });
   printResult(io, invocation, data, text);
   return EXIT.ok;
@@ -37,15 +44,18 @@ export async function runDeclared(
 
 async function act(
   command: ActionCommand<Input, unknown>,
-  { args, flagValues }: Invocation,
+  invocation: Invocation,
   run: Run,
+  io: Io,
 ): Promise<ResourceList> {
   const input: Input = {};
-  for (const [i, key] of Object.keys(command.arguments).entries()) input[key] = args[i];
+  for (const [i, key] of Object.keys(command.arguments).entries()) input[key] = invocation.args[i];
   for (const [key, flag] of Object.entries(command.flags ?? {})) {
-    input[key] = flag && flagValues.get(flag)?.at(-1);
+    input[key] = flag && readActionFlag(flag, invocation);
   }
   const output = await run(input);
+  const warning = command.warning?.(output);
+  if (warning !== undefined) io.err(`${escapeControlCharacters(warning)}\n`);
   return { data: command.json?.(output, input) ?? output, text: () => command.text(output, input) };
 }
 

@@ -1,6 +1,11 @@
 /** The commands that inspect and change applied pipelines. */
 import { type CliCommand, ID, PIPELINE, PIPELINE_OR_JOB } from "../command.ts";
-import { examplesOf, keywordsOf, OPERATION_COMMANDS } from "../operation_commands.ts";
+import {
+  examplesOf,
+  keywordsOf,
+  loadOperation,
+  OPERATION_COMMANDS,
+} from "../operation_commands.ts";
 import { CALL, GET, REGISTER } from "./control_plane_commands.ts";
 import { RUN_JOB } from "./run_job_command.ts";
 
@@ -62,7 +67,7 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
     description: "A disabled pipeline accepts no records. Records that it has accepted are still " +
       "processed. With --drain the command waits for them, except on nodes that are down.",
     arguments: [PIPELINE, ID],
-    flags: ["drain", "output", "server"],
+    flags: ["drain", "if-revision", "output", "server"],
     examples: [
       ["Stop accepting records", "disable pipeline orders"],
       [
@@ -120,20 +125,14 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
   {
     name: "delete",
     summary: "Delete a pipeline, a job, the checkpoint of a service, or the offsets of a group",
-    description: "A pipeline that is enabled or has queued records requires --force.",
+    description:
+      "A pipeline that is enabled, has queued records or comes from --pipelines requires --force.",
     arguments: [
-      { name: "KIND", isRequired: true, choices: ["pipeline", ...keywordsOf("delete")] },
+      { name: "KIND", isRequired: true, choices: keywordsOf("delete") },
       ID,
     ],
-    flags: ["force", "output", "server"],
-    examples: [
-      ["Delete a disabled pipeline", "delete pipeline orders"],
-      [
-        "Delete an enabled pipeline; its waiting records become dead letters",
-        "delete pipeline orders --force",
-      ],
-      ...examplesOf("delete"),
-    ],
-    load: () => import("../commands/pipelines/delete.ts"),
+    flags: ["force", "if-revision", "if-backlog", "if-version", "output", "server"],
+    examples: examplesOf("delete"),
+    load: () => loadOperation("delete"),
   },
 ];

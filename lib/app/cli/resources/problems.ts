@@ -6,6 +6,7 @@ import {
   groupProblems,
   type Problem,
   PROBLEM_LIMITS,
+  remedyOf,
   toProblemJson,
 } from "../../../base/mod.ts";
 import type { ClusterClient } from "../client.ts";
@@ -46,12 +47,12 @@ export function formatProblemGroups(problems: readonly Problem[], cutsAdvice: bo
     const [{ code, effect }] = group;
     const [shown, rest] = cutsAdvice ? cutAdvice(group) : [group, []];
     const table = formatTable(
-      ["PIPELINE", "STAGE", "NODE", "SINCE", "PROBLEM"],
+      [group.every((it) => it.isOfJob) ? "JOB" : "PIPELINE", "STAGE", "NODE", "SINCE", "PROBLEM"],
       shown.map(toRow),
       "",
     );
-    const remedies = new Set(
-      shown.map(({ remedy }) => `remedy: ${escapeControlCharacters(remedy)}`),
+    const remedies = Map.groupBy(shown, ({ remedy }) => remedy).values().map((same) =>
+      `remedy: ${escapeControlCharacters(remedyOf(same as [Problem]))}`
     );
     return [`${effect}: ${code}`, ...table.split("\n"), ...rest, ...remedies].join("\n  ");
   });

@@ -12,6 +12,15 @@ export interface DeletePipelineRequest {
    * Fails with ABORTED if this is not the current version. 0 disables the check.
    */
   "expected_version"?: number | string | Long;
+  /**
+   * Fails with ABORTED if this is not `PipelineStatus.revision`. 0 disables the check.
+   */
+  "expected_revision"?: number | string | Long;
+  /**
+   * Fails with ABORTED if more records are queued.
+   */
+  "expected_pending"?: number | string | Long;
+  "_expected_pending"?: "expected_pending";
 }
 
 export interface DeletePipelineRequest__Output {
@@ -24,4 +33,13 @@ export interface DeletePipelineRequest__Output {
    * Fails with ABORTED if this is not the current version. 0 disables the check.
    */
   "expected_version": string;
+  /**
+   * Fails with ABORTED if this is not `PipelineStatus.revision`. 0 disables the check.
+   */
+  "expected_revision": string;
+  /**
+   * Fails with ABORTED if more records are queued.
+   */
+  "expected_pending"?: string;
+  "_expected_pending"?: "expected_pending";
 }

@@ -12,6 +12,10 @@ export interface DisablePipelineResponse {
    * Also set on success if some nodes did not report their records.
    */
   "error"?: string;
+  /**
+   * A pause holds back pending records.
+   */
+  "paused"?: boolean;
 }
 
 export interface DisablePipelineResponse__Output {
@@ -24,4 +28,8 @@ export interface DisablePipelineResponse__Output {
    * Also set on success if some nodes did not report their records.
    */
   "error": string;
+  /**
+   * A pause holds back pending records.
+   */
+  "paused": boolean;
 }

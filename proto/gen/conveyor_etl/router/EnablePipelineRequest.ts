@@ -1,9 +1,19 @@
 // Original file: router.proto
 
+import type { Long } from "@grpc/proto-loader";
+
 export interface EnablePipelineRequest {
   "pipeline_id"?: string;
+  /**
+   * Fails with ABORTED if this is not `PipelineStatus.revision`. 0 disables the check.
+   */
+  "expected_revision"?: number | string | Long;
 }
 
 export interface EnablePipelineRequest__Output {
   "pipeline_id": string;
+  /**
+   * Fails with ABORTED if this is not `PipelineStatus.revision`. 0 disables the check.
+   */
+  "expected_revision": string;
 }

@@ -1,11 +1,17 @@
 // Original file: router.proto
 
+import type { Long } from "@grpc/proto-loader";
+
 export interface PausePipelineRequest {
   "pipeline_id"?: string;
   /**
    * Empty for the whole pipeline.
    */
   "stage_id"?: string;
+  /**
+   * Fails with ABORTED if this is not `PipelineStatus.revision`. 0 disables the check.
+   */
+  "expected_revision"?: number | string | Long;
 }
 
 export interface PausePipelineRequest__Output {
@@ -14,4 +20,8 @@ export interface PausePipelineRequest__Output {
    * Empty for the whole pipeline.
    */
   "stage_id": string;
+  /**
+   * Fails with ABORTED if this is not `PipelineStatus.revision`. 0 disables the check.
+   */
+  "expected_revision": string;
 }

@@ -59,6 +59,10 @@ export interface PipelineStatus {
    * The nodes that own its partitions, ascending. Empty if the cluster has only one node.
    */
   "node_ids"?: (number | string | Long)[];
+  /**
+   * The revision of the last change of the pipeline or its pauses.
+   */
+  "revision"?: number | string | Long;
 }
 
 export interface PipelineStatus__Output {
@@ -98,4 +102,8 @@ export interface PipelineStatus__Output {
    * The nodes that own its partitions, ascending. Empty if the cluster has only one node.
    */
   "node_ids": (string)[];
+  /**
+   * The revision of the last change of the pipeline or its pauses.
+   */
+  "revision": string;
 }

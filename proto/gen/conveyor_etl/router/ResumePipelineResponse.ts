@@ -3,9 +3,17 @@
 export interface ResumePipelineResponse {
   "success"?: boolean;
   "error"?: string;
+  /**
+   * It was not paused.
+   */
+  "unchanged"?: boolean;
 }
 
 export interface ResumePipelineResponse__Output {
   "success": boolean;
   "error": string;
+  /**
+   * It was not paused.
+   */
+  "unchanged": boolean;
 }

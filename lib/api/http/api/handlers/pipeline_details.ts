@@ -20,6 +20,9 @@ export function toPipeline(
   return {
     ...summary,
     description: config.description,
+    revision: Number(status.revision),
+    manifest_files: status.manifest_files,
+    when_full: config.when_full === "WHEN_FULL_DEAD_LETTER" ? "dead_letter" : "pause",
     created_at: toTime(status.created_at) ?? UNKNOWN_TIME,
     updated_at: toTime(status.updated_at) ?? UNKNOWN_TIME,
     node_ids: status.node_ids.map(Number),
@@ -28,7 +31,7 @@ export function toPipeline(
       const stageStatus = status.stage_statuses[stage.id];
       const shown = toStage(config, stage, stageStatus, paused.has(stage.id), rates);
       const { state } = summary;
-      const isMissing = shown.type === "source" && (state === "held" || state === "lost");
+      const isMissing = shown.type === "source" && ["held", "lost", "off"].includes(state);
       const isShared = shown.state === "flowing" && (state === "finished" || isMissing);
       return isShared ? { ...shown, state } : shown;
     }),

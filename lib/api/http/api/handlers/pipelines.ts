@@ -17,8 +17,11 @@ export const PIPELINE_HANDLERS = {
     return { problems: problems.map(fromWireProblem).map(toProblemJson) };
   },
   "GET /api/pipelines": async (_parameters, { grpc, rates }) => {
-    const { pipelines } = await grpc.call(loadProtos().admin.ListPipelineSummaries, {});
-    return { pipelines: pipelines.map((pipeline) => toSummary(pipeline, rates)) };
+    const response = await grpc.call(loadProtos().admin.ListPipelineSummaries, {});
+    return {
+      pipelines: response.pipelines.map((pipeline) => toSummary(pipeline, rates)),
+      unreachable_nodes: response.unreachable_nodes.map(Number),
+    };
   },
   "GET /api/pipelines/{id}": async ({ id: pipeline_id }, { grpc, rates }) => {
     const { admin } = loadProtos();
@@ -56,17 +59,6 @@ export const PIPELINE_HANDLERS = {
       unreachable_nodes: response.unreachable_nodes.map(Number),
     };
   },
-  "DELETE /api/pipelines/{id}": async ({ id: pipeline_id, force = false }, { grpc }) => {
-    const { DeletePipeline } = loadProtos().admin;
-    const response = await grpc.call(DeletePipeline, { pipeline_id, force });
-    throwIfRefused(response);
-    return { pipeline_id, ...(response.error !== "" && { warning: response.error }) };
-  },
-  "POST /api/pipelines/{id}/disable": async ({ id: pipeline_id }, { grpc }) => {
-    const response = await grpc.call(loadProtos().admin.DisablePipeline, { pipeline_id });
-    throwIfRefused(response);
-    return { pipeline_id, backlog: Number(response.pending_records) };
-  },
   "POST /api/pipelines/{id}/verify": async (
     { id: pipeline_id, table = "", repair = false },
     { grpc },
@@ -78,10 +70,6 @@ export const PIPELINE_HANDLERS = {
 
 function notFound(pipelineId: string): ConveyorError {
   return new ConveyorError("not_found", `pipeline ${JSON.stringify(pipelineId)} not found`);
-}
-
-function throwIfRefused({ success, error }: { success: boolean; error: string }): void {
-  if (!success) throw new ConveyorError("failed_precondition", error);
 }
 
 function toSummary(summary: PipelineSummary__Output, rates: RateMeter): PipelineSummary {

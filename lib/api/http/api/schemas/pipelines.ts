@@ -23,7 +23,7 @@ export const state = z.enum([
   );
 
 const rate = z.number().nonnegative().nullable().describe(
-  "Records per second; null until it is known",
+  "Records per second, over the last 10 seconds; null until it is known",
 );
 
 const stageError = z.object({
@@ -107,10 +107,13 @@ export const heldPartition = z.object({
 
 export const pipeline = pipelineSummary.extend({
   description: z.string(),
+  revision: count.describe("Changes with the pipeline and its pauses"),
+  manifest_files: z.array(z.string()).describe("Files of `--pipelines` that it comes from"),
+  when_full: z.enum(["pause", "dead_letter"]).describe("What happens at `max_backlog`"),
   created_at: time,
   updated_at: time,
   node_ids: z.array(count).describe("Owners of its partitions; empty on a single node"),
-  max_backlog: count.nullable().describe("Sources pause at this backlog; null for the default"),
+  max_backlog: count.nullable().describe("The size of its queue; null for the default"),
   stages: z.array(stage),
   edges: z.array(edge),
   ledger,

@@ -4,12 +4,12 @@ import { RequestError } from "./errors.ts";
 
 /** Time until the response begins. */
 const RESPONSE_MS = 5_000;
-/** The node sends something every 10 s. */
-const SILENCE_MS = 15_000;
+/** The node sends something every 2 s. */
+const SILENCE_MS = 6_000;
 
 type Listeners<Event> = {
-  /** The node has accepted the request. */
-  readonly onOpen?: () => void;
+  /** The node has sent something, and its events are passed on. */
+  readonly onAlive?: () => void;
   readonly onEvent: (event: Event) => void;
 };
 
@@ -21,14 +21,13 @@ export async function readEvents<Name extends RouteName>(
   route: Name,
   input: Input<Name>,
   signal: AbortSignal,
-  { onOpen, onEvent }: Listeners<Output<Name>>,
+  { onAlive, onEvent }: Listeners<Output<Name>>,
 ): Promise<never> {
   const silence = new AbortController();
   const expectWithin = (ms: number) => setTimeout(() => silence.abort(), ms);
   let timer = expectWithin(RESPONSE_MS);
   try {
     const response = await send(route, input, AbortSignal.any([signal, silence.signal]));
-    onOpen?.();
     let text = "";
     for await (const part of response.body!.pipeThrough(new TextDecoderStream())) {
       clearTimeout(timer);
@@ -41,6 +40,7 @@ export async function readEvents<Name extends RouteName>(
         if (failure !== undefined) throw new RequestError(response.status, JSON.parse(data));
         onEvent(JSON.parse(data));
       }
+      onAlive?.();
     }
     throw new Error("the node has ended the stream");
   } finally {

@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { PipelineState } from "../../../http/api/contract.ts";
 import { formatFullTime, formatTime } from "../format.ts";
-import { today } from "../state/clock.ts";
+import { stoppedAt, today } from "../state/clock.ts";
 
 /** What something is doing. Each state has a color and a shape. */
 export type State = PipelineState | "running" | "incorrect";
@@ -14,8 +14,12 @@ type BadgeProps = {
 };
 
 export function Badge({ state, href, children }: BadgeProps): JSX.Element {
-  if (href === undefined) return <span class="badge" data-state={state}>{children}</span>;
-  return <a class="badge" data-state={state} href={href}>{children}</a>;
+  // Without a connection, nothing is known to be well.
+  const isOld = stoppedAt.value !== undefined && (state === "flowing" || state === "running");
+  const shown = isOld ? "off" : state;
+  const text = isOld ? <>Was: {children}</> : children;
+  if (href === undefined) return <span class="badge" data-state={shown}>{text}</span>;
+  return <a class="badge" data-state={shown} href={href}>{text}</a>;
 }
 
 type NoticeProps = {

@@ -1,7 +1,16 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { messageOf } from "../api/errors.ts";
-import { type Action, question, report } from "../state/actions.ts";
+import {
+  type Action,
+  type ActionError,
+  addReport,
+  closeReport,
+  FAILURE_TITLES,
+  question,
+  reportFailure,
+  send,
+  waitingReport,
+} from "../state/actions.ts";
 import { Command, Notice } from "./basics.tsx";
 
 /** Asks back before an action is carried out. */
@@ -11,7 +20,7 @@ export function ActionDialog(): JSX.Element | null {
   return <Question key={asked.action.title} action={asked.action} firstError={asked.error} />;
 }
 
-type QuestionProps = { readonly action: Action; readonly firstError: string };
+type QuestionProps = { readonly action: Action; readonly firstError: ActionError | undefined };
 
 function Question({ action, firstError }: QuestionProps): JSX.Element {
   const { title, text, button, command, fields = [], isRisk, dismissal = "Cancel" } = action;
@@ -21,30 +30,33 @@ function Question({ action, firstError }: QuestionProps): JSX.Element {
   const [isRunning, setRunning] = useState(false);
   // A second click can come before the button is drawn as disabled.
   const isSent = useRef(false);
+  const [waiting] = useState(() => waitingReport(action));
   // The browser returns the focus to the button that opened the dialog when it closes.
   useEffect(() => dialog.current?.showModal(), []);
   const run = async (event: SubmitEvent) => {
     event.preventDefault();
-    if (isSent.current) return;
+    if (isSent.current || error?.failure === "changed") return;
     isSent.current = true;
     setRunning(true);
-    setError("");
-    try {
-      report(await action.run(...values), command(...values));
-      dialog.current?.close();
-    } catch (cause) {
-      if (!dialog.current?.open) return report(`${button} failed: ${messageOf(cause)}`);
-      isSent.current = false;
-      setError(messageOf(cause));
-      setRunning(false);
-    }
+    setError(undefined);
+    const failure = await send(action, values);
+    isSent.current = false;
+    closeReport(waiting);
+    if (failure === undefined) return dialog.current?.close();
+    if (!dialog.current?.open) return reportFailure(button, failure);
+    setError(failure);
+    setRunning(false);
+  };
+  const onClose = () => {
+    if (isSent.current) addReport(waiting);
+    question.value = undefined;
   };
   return (
     <dialog
       ref={dialog}
       aria-labelledby="question"
       aria-describedby="consequence"
-      onClose={() => question.value = undefined}
+      onClose={onClose}
     >
       <h2 id="question">{title}</h2>
       <p id="consequence">{text}</p>
@@ -61,15 +73,20 @@ function Question({ action, firstError }: QuestionProps): JSX.Element {
           </label>
         ))}
         <Command command={command(...values)} />
-        {error !== "" && <Notice state="blocked" title="This failed">{error}</Notice>}
+        {error && (
+          <Notice state="blocked" title={FAILURE_TITLES[error.failure]}>{error.message}</Notice>
+        )}
         {isRunning && <p role="status">The request is sent. Closing this does not stop it.</p>}
         <div class="row">
           <button type="button" class="btn push" onClick={() => dialog.current?.close()}>
-            {isRunning ? "Close" : dismissal}
+            {isRunning || error !== undefined ? "Close" : dismissal}
           </button>
-          <button type="submit" class={`btn main ${isRisk ? "risk" : ""}`} disabled={isRunning}>
-            {button}
-          </button>
+          {/* The question is about what is no longer there. */}
+          {error?.failure !== "changed" && (
+            <button type="submit" class={`btn main ${isRisk ? "risk" : ""}`} disabled={isRunning}>
+              {button}
+            </button>
+          )}
         </div>
       </form>
     </dialog>

@@ -1,62 +1,86 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import type { Cluster } from "../../../http/api/contract.ts";
 import { interruption, useLive } from "../api/live.ts";
 import { question } from "../state/actions.ts";
 import { bulk } from "../state/bulk.ts";
-import { now } from "../state/clock.ts";
+import { stoppedAt } from "../state/clock.ts";
 import { hasDrafts } from "../state/drafts.ts";
-import { findResponding, type NodePage, pagesOfOtherNodes } from "../state/other_node.ts";
-import { Notice } from "./basics.tsx";
-import { ROOT } from "../state/address.ts";
+import { findResponding, pagesOfOtherNodes, rememberNodes } from "../state/known_nodes.ts";
+import { Notice, Time } from "./basics.tsx";
 
-/** A node that restarts is often back sooner. */
-const LOST_AFTER_MS = 4_000;
-const LOST_AFTER_ATTEMPTS = 2;
+/** A node that restarts is often back before the third attempt, which follows after 3 s. */
+const LOST_AFTER_ATTEMPTS = 3;
 
 const PROBE_INTERVAL_MS = 2_000;
 
-/** Says why the page isn't live, and continues on the next node when its own is lost. */
+/** Says why the page isn't live and from when its figures are, and continues on another node when its own is lost. */
 export function InterruptionNotice(): JSX.Element | null {
+  const { data: cluster } = useLive("GET /api/cluster", {});
+  useEffect(() => cluster && rememberNodes(cluster), [cluster]);
   const current = interruption.value;
-  if (current?.type === "refused") {
-    return <Notice state="held" title="This page isn't live">{current.reason}</Notice>;
+  if (current === undefined) {
+    return cluster?.leader_id === null ? <NoLeader cluster={cluster} /> : null;
   }
-  const isLost = current !== undefined && current.attempts >= LOST_AFTER_ATTEMPTS &&
-    now.value - current.since >= LOST_AFTER_MS;
-  return isLost ? <LostNode /> : null;
+  const node = cluster === undefined ? "The node" : `Node ${cluster.node_id}`;
+  const at = stoppedAt.value;
+  return (
+    <div class="interruption">
+      <Notice
+        state="held"
+        title={current.type === "lost" ? `${node} doesn't respond` : "This page isn't live"}
+      >
+        {at !== undefined && (
+          <>
+            The figures are from <Time at={at} precision="seconds" />.{" "}
+          </>
+        )}
+        {current.type !== "lost"
+          ? current.reason
+          : current.attempts >= LOST_AFTER_ATTEMPTS && cluster && <OtherNode cluster={cluster} />}
+      </Notice>
+    </div>
+  );
 }
 
-function LostNode(): JSX.Element | null {
-  const { data: cluster } = useLive("GET /api/cluster", {});
-  const [pages] = useState(() => {
-    // Below a path of a proxy, the page stays at its address.
-    return cluster === undefined || ROOT !== "/"
-      ? []
-      : pagesOfOtherNodes(cluster, new URL(location.href));
-  });
-  const next = useResponding(pages);
-  // It would be lost with the page.
-  const hasWork = hasDrafts.value || question.value !== undefined || bulk.value !== undefined;
-  useEffect(() => {
-    if (next !== undefined && !hasWork) location.replace(next.href);
-  }, [next, hasWork]);
-  const offered = next ?? pages[0];
-  if (cluster === undefined || offered === undefined) return null;
+type Props = { readonly cluster: Cluster };
+
+function NoLeader({ cluster: { node_id: id } }: Props): JSX.Element {
   return (
-    <Notice state="held" title={`Node ${cluster.node_id} doesn't respond`}>
-      {hasWork && "What you have typed is only on this page: copy it before you leave. "}
-      <a href={offered.href}>Continue on node {offered.id}</a>
+    <Notice state="blocked" title={`Node ${id} knows no leader`}>
+      It accepts no records or changes until a majority of the voters can reach each other. Figures
+      of other nodes can be old or missing.
     </Notice>
   );
 }
 
-function useResponding(pages: readonly NodePage[]): NodePage | undefined {
-  const [found, setFound] = useState<NodePage>();
+function OtherNode({ cluster }: Props): JSX.Element | null {
+  const respondingId = useResponding();
+  const pages = pagesOfOtherNodes(cluster.node_id);
+  const next = pages.find(({ id }) => id === respondingId);
+  // It would be lost with the page.
+  const hasWork = hasDrafts.value || question.value !== undefined || bulk.value !== undefined;
   useEffect(() => {
-    const find = async () => setFound(await findResponding(pages));
+    if (next !== undefined && !hasWork) location.replace(next.href);
+  }, [next?.href, hasWork]);
+  const offered = next ?? pages[0];
+  if (offered === undefined) return null;
+  return (
+    <>
+      {hasWork && "What you have typed is only on this page: copy it before you leave. "}
+      {next === undefined && "The page moves to the first node that responds. "}
+      <a href={offered.href}>Continue on node {offered.id}</a>
+    </>
+  );
+}
+
+function useResponding(): number | undefined {
+  const [id, setId] = useState<number>();
+  useEffect(() => {
+    const find = async () => setId(await findResponding());
     void find();
     const timer = setInterval(() => void find(), PROBE_INTERVAL_MS);
     return () => clearInterval(timer);
-  }, [pages]);
-  return found;
+  }, []);
+  return id;
 }

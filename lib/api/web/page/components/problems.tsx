@@ -1,9 +1,10 @@
 import type { JSX } from "preact";
 import type { PipelineState, Problem } from "../../../http/api/contract.ts";
 import { useLive } from "../api/live.ts";
-import { formatCode, formatReason, plural } from "../format.ts";
+import { formatCode, plural } from "../format.ts";
 import { addressOf } from "../state/address.ts";
 import { Notice, Time } from "./basics.tsx";
+import { Reason } from "./reason.tsx";
 
 const STATES: Readonly<Record<Problem["effect"], PipelineState>> = {
   loss: "lost",
@@ -52,9 +53,15 @@ export function ProblemNotices({ problems }: Props): JSX.Element {
 }
 
 function Group({ problems }: Props): JSX.Element {
-  const { code, effect } = problems[0] as Problem;
-  const remedies = [...new Set(problems.map(({ remedy }) => remedy))];
-  const lines = problems.map((problem, i) => <Line key={i} problem={problem} />);
+  const first = problems[0] as Problem;
+  const { code, effect } = first;
+  const remedies = new Set(problems.map(({ remedy }) => remedy));
+  const lines = problems.map((problem, i) => (
+    <div key={i}>
+      <Line problem={problem} />
+      {remedies.size > 1 && <Remedy problem={problem} />}
+    </div>
+  ));
   const folded = lines.splice(OPEN_COUNT);
   return (
     <Notice state={STATES[effect]} title={`${formatCode(code)} (${effect})`}>
@@ -65,9 +72,13 @@ function Group({ problems }: Props): JSX.Element {
           {folded}
         </details>
       )}
-      {remedies.slice(0, OPEN_COUNT).map((remedy) => <div key={remedy}>Remedy: {remedy}.</div>)}
+      {remedies.size === 1 && <Remedy problem={first} />}
     </Notice>
   );
+}
+
+function Remedy({ problem }: { readonly problem: Problem }): JSX.Element {
+  return <div>Remedy: {problem.remedy}.</div>;
 }
 
 function Line({ problem }: { readonly problem: Problem }): JSX.Element {
@@ -82,7 +93,7 @@ function Line({ problem }: { readonly problem: Problem }): JSX.Element {
         <>
           {" "}since <Time at={since} />
         </>
-      )}: {formatReason(text)}
+      )}: <Reason text={text} />
     </div>
   );
 }

@@ -2,9 +2,10 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { call } from "../api/client.ts";
 import { messageOf } from "../api/errors.ts";
+import { forgetLive } from "../api/live.ts";
 import { Command, Notice } from "../components/basics.tsx";
 import { addressOf } from "../state/address.ts";
-import { isSignedOut } from "../state/session.ts";
+import { isSignedOut, session } from "../state/session.ts";
 
 const CREATE_TOKEN = "conveyor-etl-router token create NAME --role operator";
 
@@ -14,10 +15,10 @@ export function SignInPage(): JSX.Element {
   const signIn = async (event: SubmitEvent) => {
     event.preventDefault();
     try {
-      await call("POST /api/session", { token: token.trim() });
+      session.value = await call("POST /api/session", { token: token.trim() });
+      // A reload would lose the drafts.
+      forgetLive();
       isSignedOut.value = false;
-      // Everything is requested again with the new identity.
-      location.reload();
     } catch (cause) {
       setError(messageOf(cause));
     }
@@ -25,6 +26,12 @@ export function SignInPage(): JSX.Element {
   return (
     <form class="panel empty sign-in" onSubmit={(event) => void signIn(event)}>
       <h1>Sign in</h1>
+      {session.value !== undefined && (
+        <Notice state="paused" title={`The sign-in of ${session.value.name} has ended`}>
+          That happens with a sign-out in another window, a restart of the node, the end of the
+          token, and after 12 hours. What you have typed stays.
+        </Notice>
+      )}
       <label class="field">
         Token
         <input

@@ -1,15 +1,24 @@
 import { computed, signal } from "@preact/signals";
 
-/** The current time in ms since 1970. Changes once a second, so that ages on the page count on. */
-export const now = signal(Date.now());
+const time = signal(Date.now());
+
+/** When the figures of the page were last known to be current; undefined while they are. */
+export const stoppedAt = signal<number | undefined>(undefined);
+
+/** The time in ms since 1970, which changes once a second. It stops with the figures, and so do ages and charts. */
+export const now = computed(() => stoppedAt.value ?? time.value);
 
 /** When the day began in the reader's zone. */
-export const today = computed(() => new Date(now.value).setHours(0, 0, 0, 0));
+export const today = computed(() => new Date(time.value).setHours(0, 0, 0, 0));
 
-setInterval(() => {
-  if (document.visibilityState === "visible") now.value = Date.now();
-}, 1_000);
+/** The exact time, also while `now` has stopped. */
+export function readClock(): number {
+  return Date.now();
+}
 
-document.addEventListener("visibilitychange", () => {
-  if (document.visibilityState === "visible") now.value = Date.now();
-});
+function tick(): void {
+  if (document.visibilityState === "visible") time.value = Date.now();
+}
+
+setInterval(tick, 1_000);
+document.addEventListener("visibilitychange", tick);

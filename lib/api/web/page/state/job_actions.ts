@@ -88,10 +88,7 @@ export function dismiss({ job_id: id, recent_runs: runs }: Job): Action {
     button: `Dismiss the loss of ${id}`,
     isRisk: true,
     command: () => COMMANDS.dismissNotices({ id }),
-    run: async () => {
-      const { notices } = await call("POST /api/pipelines/{id}/dismiss", { id, up_to: upTo ?? 0 });
-      return `${plural(notices, "notice")} dismissed`;
-    },
+    run: () => call("POST /api/pipelines/{id}/dismiss", { id, up_to: upTo ?? 0 }).then(messageOf),
   };
 }
 
@@ -102,7 +99,7 @@ export function remove({ job_id: id, version, dead_letters }: Job, onDone: () =>
     text: `Its manifest, history and state are deleted${letters}. What it has written stays.`,
     button: `Delete ${id}`,
     isRisk: true,
-    command: () => COMMANDS.deleteJob({ id }),
+    command: () => COMMANDS.deleteJob({ id, version }),
     run: async () => {
       const { message } = await call("DELETE /api/jobs/{id}", { id, version, dead_letters });
       onDone();

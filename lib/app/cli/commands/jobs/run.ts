@@ -1,5 +1,6 @@
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { JOB_ACTIONS, type RunData } from "../../../../api/table/mod.ts";
+import { readGuard } from "../../action_flags.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT, UsageError, worseOf } from "../../errors.ts";
@@ -34,7 +35,7 @@ export function run(invocation: Invocation, io: Io): Promise<number> {
 async function runOnce(client: ClusterClient, invocation: Invocation, io: Io): Promise<number> {
   const { args: [, id = ""], flagValues } = invocation;
   const requested = await RUN.run(
-    { id, from_start: flagValues.has("from-start") },
+    { id, from_start: flagValues.has("from-start"), version: readGuard("if-version", invocation) },
     (request) => client.call(loadProtos().jobs.RunJob, request),
   );
   if (!announce(requested, invocation, io)) return EXIT.ok;
@@ -51,7 +52,7 @@ async function runBackfill(
 ): Promise<number> {
   const [, id = ""] = invocation.args;
   const requested = await BACKFILL.run(
-    { id, ...times },
+    { id, ...times, version: readGuard("if-version", invocation) },
     (request) => client.call(loadProtos().jobs.BackfillJob, request),
   );
   if (!announce(requested, invocation, io)) return EXIT.ok;

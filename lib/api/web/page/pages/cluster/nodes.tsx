@@ -2,6 +2,7 @@ import type { ClusterNode } from "../../../../http/api/contract.ts";
 import { Badge, Time } from "../../components/basics.tsx";
 import type { Column } from "../../components/list.tsx";
 import { formatBytes, formatCount } from "../../format.ts";
+import { stoppedAt } from "../../state/clock.ts";
 
 export const NODE_COLUMNS: readonly Column<ClusterNode>[] = [
   {
@@ -15,16 +16,21 @@ export const NODE_COLUMNS: readonly Column<ClusterNode>[] = [
   },
   {
     title: "Health",
-    cell: ({ is_healthy: isHealthy }) =>
-      isHealthy ? <Badge state="flowing">Healthy</Badge> : <Badge state="held">Absent</Badge>,
+    cell: ({ is_healthy: isHealthy, role }) =>
+      isHealthy
+        ? <Badge state="flowing">Healthy</Badge>
+        : <Badge state="held">{role === "awaited" ? "Not started" : "Absent"}</Badge>,
   },
   { title: "Role", cell: ({ role }) => role.charAt(0).toUpperCase() + role.slice(1) },
   {
     title: "Last contact",
     label: "Last contact",
     isNumber: true,
-    cell: ({ is_healthy: isHealthy, last_contact: at }) =>
-      isHealthy ? "now" : at !== null && <Time at={at} precision="seconds" />,
+    cell: ({ is_healthy: isHealthy, last_contact: last }) => {
+      if (isHealthy && stoppedAt.value === undefined) return "now";
+      const at = isHealthy ? stoppedAt.value : last;
+      return at && <Time at={at} precision="seconds" />;
+    },
   },
   {
     title: "Disk",

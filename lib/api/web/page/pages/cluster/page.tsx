@@ -31,12 +31,12 @@ export function ClusterPage(): JSX.Element {
 type Props = { readonly cluster: Cluster };
 
 function isVoter({ role }: Cluster["nodes"][number]): boolean {
-  return role !== "learner" && role !== "worker";
+  return role !== "learner" && role !== "worker" && role !== "awaited";
 }
 
-/** An absent worker needs no operator, and is no risk to the majority. */
+/** An absent worker needs no operator, and a node that has not started has a notice of its own. */
 function isMissed({ role, is_healthy }: Cluster["nodes"][number]): boolean {
-  return !is_healthy && role !== "worker";
+  return !is_healthy && role !== "worker" && role !== "awaited";
 }
 
 function Panels({ cluster }: Props): JSX.Element {
@@ -46,7 +46,12 @@ function Panels({ cluster }: Props): JSX.Element {
   const [first] = absent;
   return (
     <>
-      <ClusterNotice cluster={cluster} />
+      {leader !== null && <AbsenceNotice cluster={cluster} />}
+      {nodes.filter(({ role }) => role === "awaited").map(({ id, address }) => (
+        <Notice key={id} state="paused" title={`Node ${id} has not started yet`}>
+          It was added at {address}. It votes once it has started and caught up.
+        </Notice>
+      ))}
       <section class="panel" aria-labelledby="nodes">
         <header>
           <h2 id="nodes" class="hidden">Nodes</h2>
@@ -70,25 +75,17 @@ function Panels({ cluster }: Props): JSX.Element {
       <ClusterProblems />
       <div class="split">
         {held.length > 0 && <HeldPanel />}
-        {first !== undefined && voters.length > 1 && <RemovePanel id={first.id} />}
+        {first !== undefined && leader !== null && <RemovePanel id={first.id} />}
       </div>
-      <CommandsPanel cluster={cluster} />
+      {leader !== null && <CommandsPanel cluster={cluster} />}
     </>
   );
 }
 
-function ClusterNotice({ cluster: { nodes, leader_id: leader } }: Props): JSX.Element | null {
+function AbsenceNotice({ cluster: { nodes } }: Props): JSX.Element | null {
   const absent = nodes.filter(isMissed);
   const voters = nodes.filter(isVoter).length;
-  const spare = Math.ceil(voters / 2) - 1 - absent.length;
-  if (leader === null) {
-    return (
-      <Notice state="blocked" title="The cluster has no leader">
-        Writes wait until {Math.floor(voters / 2) + 1} of {plural(voters, "voter")}{" "}
-        can reach each other. Records that were accepted are safe.
-      </Notice>
-    );
-  }
+  const spare = Math.ceil(voters / 2) - 1 - absent.filter(isVoter).length;
   const [first] = absent;
   if (first === undefined) return null;
   const names = absent.map(({ id }) => id).join(", ");
@@ -100,7 +97,7 @@ function ClusterNotice({ cluster: { nodes, leader_id: leader } }: Props): JSX.El
   const title = absent.length === 1 ? `Node ${names} is absent` : `Nodes ${names} are absent`;
   return (
     <Notice state="held" title={<>{title}{since}</>}>
-      The others took over and accept writes. {spare > 0
+      The others accept writes. {spare > 0
         ? `The cluster survives the loss of ${plural(spare, "more node", "more nodes")}.`
         : "If one more node fails, writes stop."}
     </Notice>
@@ -126,7 +123,7 @@ function RemovePanel({ id }: { readonly id: number }): JSX.Element {
 
 function CommandsPanel({ cluster }: Props): JSX.Element {
   return (
-    <section class="panel desk" aria-labelledby="members">
+    <section class="panel" aria-labelledby="members">
       <header>
         <h2 id="members">Change the members</h2>
       </header>

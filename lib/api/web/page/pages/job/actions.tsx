@@ -3,11 +3,11 @@ import type { Job } from "../../../../http/api/contract.ts";
 import { hasEnded } from "../../components/runs.tsx";
 import { addressOf, go } from "../../state/address.ts";
 import { backfill, cancel, pause, remove, resume, runNow } from "../../state/job_actions.ts";
-import { canChange, session } from "../../state/session.ts";
+import { canChange } from "../../state/session.ts";
 import { AskButton } from "../pipeline/actions.tsx";
 
-export function JobActions({ job }: { readonly job: Job }): JSX.Element {
-  if (!canChange.value) return <RoleNote />;
+export function JobActions({ job }: { readonly job: Job }): JSX.Element | null {
+  if (!canChange.value) return null;
   const { job_id: id, last_run: run } = job;
   const isBusy = job.backfill !== null || (run !== null && !hasEnded(run));
   return (
@@ -31,16 +31,5 @@ export function JobActions({ job }: { readonly job: Job }): JSX.Element {
       <a class="btn" href={addressOf(["apply"], { job: id })}>Edit</a>
       <AskButton label="Delete…" class="risk" action={remove(job, () => go(addressOf(["jobs"])))} />
     </div>
-  );
-}
-
-function RoleNote(): JSX.Element {
-  const { role, is_other_user } = session.value ?? {};
-  return (
-    <p class="muted push">
-      {is_other_user
-        ? "Only the user who runs the node can run or change jobs, and see their logs."
-        : `The role ${role} can't run or change jobs, or see their logs. The role operator can.`}
-    </p>
   );
 }

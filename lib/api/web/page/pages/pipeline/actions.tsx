@@ -1,32 +1,30 @@
 import type { JSX } from "preact";
 import type { Pipeline } from "../../../../http/api/contract.ts";
-import { Command } from "../../components/basics.tsx";
 import { type Action, ask, perform } from "../../state/actions.ts";
 import { addressOf, go } from "../../state/address.ts";
-import { disable, enable, pause, remove, resume } from "../../state/pipeline_actions.ts";
+import { disable, enable, isPaused, pause, remove, resume } from "../../state/pipeline_actions.ts";
 import { canChange } from "../../state/session.ts";
 
 export function PipelineActions({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element | null {
-  const { id, state, backlog, stages } = pipeline;
+  const { id, state } = pipeline;
   if (!canChange.value) return null;
-  const isOff = state === "off";
-  const isPaused = stages.some((stage) => stage.state === "paused");
-  const main = isOff ? enable(id) : isPaused ? resume(id) : pause(id);
   return (
     <div class="row push">
-      <Command command={main.command()} class="desk" />
-      {isOff || isPaused
-        ? <Button label={isOff ? "Enable" : "Resume"} onClick={() => void perform(main)} />
-        : <AskButton label="Pause" action={main} />}
-      {isOff
+      {isPaused(pipeline)
+        ? <Button label="Resume" onClick={() => void perform(resume(pipeline))} />
+        : <AskButton label="Pause" action={pause(pipeline)} />}
+      {state === "off"
         ? (
-          <AskButton
-            label="Delete…"
-            class="risk desk"
-            action={remove(id, backlog, () => go(addressOf(["pipelines"])))}
-          />
+          <>
+            <Button label="Enable" onClick={() => void perform(enable(pipeline))} />
+            <AskButton
+              label="Delete…"
+              class="risk"
+              action={remove(pipeline, () => go(addressOf(["pipelines"])))}
+            />
+          </>
         )
-        : <AskButton label="Disable…" class="desk" action={disable(id)} />}
+        : <AskButton label="Disable…" action={disable(pipeline)} />}
       <a class="btn" href={addressOf(["apply"], { pipeline: id })}>Edit</a>
     </div>
   );

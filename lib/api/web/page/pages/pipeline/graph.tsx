@@ -4,7 +4,7 @@ import type { Edge, Pipeline, Stage } from "../../../../http/api/contract.ts";
 import { whereInAddress } from "../../components/where.tsx";
 import { formatRate } from "../../format.ts";
 import { addressOf, query } from "../../state/address.ts";
-import { now } from "../../state/clock.ts";
+import { now, stoppedAt } from "../../state/clock.ts";
 import { type GraphLayout, layOut, type StagePosition } from "./layout.ts";
 import { backlogText, describeStage, kindOf, problemOf } from "./stage_text.ts";
 
@@ -124,7 +124,7 @@ function StageLink({ stage, place, incoming, isSelected, href }: StageProps): JS
       class="stage"
       href={href}
       title={`${stage.id}: ${problem ?? describeStage(stage)}`}
-      data-state={stage.state}
+      data-state={stage.state === "flowing" && stoppedAt.value !== undefined ? "off" : stage.state}
       aria-current={isSelected ? "true" : undefined}
       style={{ "--x": `${place.x}%`, "--y": `${place.y}px` }}
     >

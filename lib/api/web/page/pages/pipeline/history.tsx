@@ -5,13 +5,8 @@ import { call } from "../../api/client.ts";
 import { messageOf } from "../../api/errors.ts";
 import { Badge, type State, Time } from "../../components/basics.tsx";
 import { Chart, type ChartLine, type ChartMark } from "../../components/chart.tsx";
-import {
-  formatCount,
-  formatDuration,
-  formatRate,
-  formatReason,
-  formatUnreachable,
-} from "../../format.ts";
+import { Reason } from "../../components/reason.tsx";
+import { formatCount, formatDuration, formatRate, formatUnreachable } from "../../format.ts";
 import { query, setQuery } from "../../state/address.ts";
 import { now } from "../../state/clock.ts";
 import type { Lines } from "../../state/series.ts";
@@ -133,7 +128,11 @@ function Events({ events }: { readonly events: readonly HistoryEvent[] }): JSX.E
           <small class="muted">
             <Time at={event.at} precision="seconds" />
           </small>
-          {event.message !== "" && <small>{formatReason(event.message)}</small>}
+          {event.message !== "" && (
+            <small>
+              <Reason text={event.message} />
+            </small>
+          )}
         </li>
       ))}
     </ol>

@@ -3,7 +3,7 @@ import type { Pipeline } from "../../../../http/api/contract.ts";
 import { Series } from "../../state/series.ts";
 
 /** The finished rate is an average over this many measurements. */
-const AVERAGED = 5;
+const AVERAGED = 10;
 
 type Count = { readonly at: number; readonly finished: number };
 

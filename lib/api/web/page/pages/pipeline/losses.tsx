@@ -66,11 +66,11 @@ function StepLosses({ pipeline }: Props): JSX.Element | null {
   );
 }
 
-function DismissButton({ pipeline: { id, vanished_input } }: Props): JSX.Element | null {
+function DismissButton({ pipeline }: Props): JSX.Element | null {
   if (!canChange.value) return null;
   return (
     <div class="row">
-      <AskButton label="Dismiss…" action={dismiss(id, vanished_input?.last_number ?? 0)} />
+      <AskButton label="Dismiss…" action={dismiss(pipeline)} />
     </div>
   );
 }

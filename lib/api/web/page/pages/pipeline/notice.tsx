@@ -2,7 +2,8 @@ import type { JSX } from "preact";
 import type { Pipeline, Problem } from "../../../../http/api/contract.ts";
 import { Notice, Time } from "../../components/basics.tsx";
 import { ProblemNotices } from "../../components/problems.tsx";
-import { formatCount, formatReason, plural } from "../../format.ts";
+import { Reason } from "../../components/reason.tsx";
+import { formatCount, plural } from "../../format.ts";
 import { now } from "../../state/clock.ts";
 
 type Props = {
@@ -10,61 +11,113 @@ type Props = {
   readonly finishedPerSecond: number | null;
 };
 
-/** What is wrong with the pipeline, since when, and what follows from it. */
-export function PipelineNotice({ pipeline, finishedPerSecond }: Props): JSX.Element | null {
-  const { blocked, held, backlog, state, unhosted_stages: unhosted } = pipeline;
-  const waiting = `${plural(backlog, "record")} ${backlog === 1 ? "waits" : "wait"} on disk.`;
-  if (state === "blocked" && blocked !== null) {
-    const since = blocked.since !== null && (
-      <>
-        {" "}since <Time at={blocked.since} />
-      </>
-    );
+/** Every reason why records of the pipeline wait or fail, since when, and what follows from it. */
+export function PipelineNotices({ pipeline, finishedPerSecond }: Props): JSX.Element {
+  const { problems, stages, backlog, unhosted_stages: unhosted } = pipeline;
+  const blocks = Map.groupBy(
+    problems.filter(({ code }) => code === "stage_blocked"),
+    ({ stage }) => stage,
+  );
+  const paused = problems.filter(({ code }) => code === "pipeline_paused");
+  const failing = stages.filter(({ id, last_error: error }) =>
+    error?.is_past === false && !blocks.has(id) &&
+    !problems.some(({ stage, text }) => stage === id && text.includes(error.message))
+  );
+  const withoutService = unhosted.filter((id) => !blocks.has(id));
+  const isStalled = blocks.size + paused.length + withoutService.length > 0 ||
+    failing.length > 0 && backlog > 0;
+  return (
+    <>
+      {Array.from(blocks, ([stage, same]) => <Block key={stage} problems={same} />)}
+      {failing.map(({ id, last_error: error }) =>
+        error && (
+          <Notice
+            key={id}
+            state="degraded"
+            title={
+              <>
+                {id} last failed at <Time at={error.at} />
+              </>
+            }
+          >
+            <Reason text={error.message} />
+          </Notice>
+        )
+      )}
+      <Held pipeline={pipeline} />
+      {paused.map(({ stage, since }) => (
+        <Notice key={stage} state="paused" title={stage === null ? "Paused" : `Paused at ${stage}`}>
+          {since !== null && (
+            <>
+              Since <Time at={since} />.{" "}
+            </>
+          )}Delivery continues with Resume.
+        </Notice>
+      ))}
+      {withoutService.length > 0 && (
+        <Notice state="blocked" title={`No healthy service for ${withoutService.join(", ")}`}>
+          Records wait until one registers.
+        </Notice>
+      )}
+      {isStalled && (
+        <p>
+          {plural(backlog, "record")} {backlog === 1 ? "waits" : "wait"} on disk.{" "}
+          <QueueFull pipeline={pipeline} finishedPerSecond={finishedPerSecond} />
+        </p>
+      )}
+    </>
+  );
+}
+
+/** `problems` are the blocks of one stage, on all nodes. */
+function Block({ problems }: { readonly problems: readonly Problem[] }): JSX.Element {
+  const [since] = problems.flatMap(({ since }) => since ?? []).sort();
+  const reasons = Map.groupBy(problems, ({ text }) => text);
+  const title = (
+    <>
+      Blocked at {problems[0]?.stage}
+      {since !== undefined && (
+        <>
+          {" "}since <Time at={since} />
+        </>
+      )}
+    </>
+  );
+  return (
+    <Notice state="blocked" title={title}>
+      {Array.from(reasons, ([reason, same]) => (
+        <div key={reason}>
+          {reasons.size > 1 && `Node ${same.map(({ node }) => node).join(", ")}: `}
+          <Reason text={reason} />
+        </div>
+      ))}
+      The stage keeps trying.
+    </Notice>
+  );
+}
+
+function Held({ pipeline: { held, held_by: nodes } }: Pick<Props, "pipeline">): JSX.Element | null {
+  if (nodes.length === 0) return null;
+  if (held.length === 0) {
     return (
-      <Notice state="blocked" title={<>Blocked at {blocked.stage_id}{since}</>}>
-        {formatReason(blocked.reason)}. Delivery is retried until it succeeds. {waiting}{" "}
-        <QueueFull pipeline={pipeline} finishedPerSecond={finishedPerSecond} />
-      </Notice>
-    );
-  }
-  if (state === "held" && held.length === 0) {
-    return (
-      <Notice state="held" title={`Held by node ${pipeline.held_by.join(", ")}`}>
+      <Notice state="held" title={`Held by node ${nodes.join(", ")}`}>
         The node doesn't respond. A pipeline that is pinned to it continues when it is back.
       </Notice>
     );
   }
-  if (state === "held") {
-    const nodes = [...new Set(held.map((one) => one.node_id))].join(", ");
-    return (
-      <Notice state="held" title={`${plural(held.length, "partition")} held by node ${nodes}`}>
-        Records may be on its disk. Delivery continues in order from their copies, or when the node
-        is back.
-      </Notice>
-    );
-  }
-  if (state === "paused") {
-    return (
-      <Notice state="paused" title="Paused">
-        {waiting} <QueueFull pipeline={pipeline} finishedPerSecond={finishedPerSecond} />
-      </Notice>
-    );
-  }
-  if (unhosted.length > 0) {
-    return (
-      <Notice state="blocked" title={`No healthy service for ${unhosted.join(", ")}`}>
-        Records wait until one registers. {waiting}
-      </Notice>
-    );
-  }
-  return null;
+  const holders = [...new Set(held.map((one) => one.node_id))].join(", ");
+  return (
+    <Notice state="held" title={`${plural(held.length, "partition")} held by node ${holders}`}>
+      Records may be on its disk. Delivery continues in order from their copies, or when the node is
+      back.
+    </Notice>
+  );
 }
 
 /** The page has a notice or a panel of its own for these codes, and for losses. */
 const SHOWN_ELSEWHERE: readonly string[] = [
   "stage_blocked",
   "records_held",
-  "dead_letters",
 ];
 
 function isRemaining({ code, effect }: Problem): boolean {
@@ -96,18 +149,22 @@ export function StageWarnings({ pipeline }: Pick<Props, "pipeline">): JSX.Elemen
   );
 }
 
-/** When the sources will have to pause. */
+/** When the queue will be full, and what happens then. */
 function QueueFull({ pipeline, finishedPerSecond }: Props): JSX.Element | null {
   const { max_backlog: max, backlog, accepted_per_second: accepted } = pipeline;
-  if (max === null || accepted === null || finishedPerSecond === null) return null;
-  if (backlog >= max) return <>The queue is full ({formatCount(max)}): sources are paused.</>;
+  if (max === null) return null;
+  const effect = pipeline.when_full === "pause"
+    ? "the sources pause"
+    : "its oldest records become dead letters";
+  if (backlog >= max) return <>The queue is full ({formatCount(max)}), so {effect}.</>;
+  if (accepted === null || finishedPerSecond === null) return null;
   const growth = accepted - finishedPerSecond;
   if (growth <= 0) return null;
   const fullAt = now.value + (max - backlog) / growth * 1_000;
   if (fullAt - now.value > 7 * 86_400_000) return null;
   return (
     <>
-      The queue is full at about <Time at={fullAt} />; then the sources pause.
+      The queue is full at about <Time at={fullAt} />; then {effect}.
     </>
   );
 }

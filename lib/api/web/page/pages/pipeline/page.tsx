@@ -2,10 +2,11 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Pipeline } from "../../../../http/api/contract.ts";
 import { useLive } from "../../api/live.ts";
-import { Notice, Time } from "../../components/basics.tsx";
+import { Badge, Notice, Time } from "../../components/basics.tsx";
 import { Bones } from "../../components/list.tsx";
 import { addressOf, path, query } from "../../state/address.ts";
-import { now } from "../../state/clock.ts";
+import { now, stoppedAt } from "../../state/clock.ts";
+import { stateText } from "../pipelines/order.ts";
 import { PipelineActions } from "./actions.tsx";
 import { StageGraph } from "./graph.tsx";
 import { HistoryPanel } from "./history.tsx";
@@ -14,7 +15,7 @@ import { LagPanel } from "./lag.tsx";
 import { LedgerPanel } from "./ledger.tsx";
 import { Losses } from "./losses.tsx";
 import { MirrorPanel } from "./mirror.tsx";
-import { PipelineNotice, StageWarnings } from "./notice.tsx";
+import { PipelineNotices, StageWarnings } from "./notice.tsx";
 import { TapPanel } from "./tap.tsx";
 import { WaitingPanel } from "./waiting.tsx";
 import { WebhookUrls } from "./webhooks.tsx";
@@ -30,7 +31,8 @@ export function PipelinePage(): JSX.Element {
         </h1>
         {pipeline !== undefined && (
           <>
-            <span class="muted desk">
+            <Badge state={pipeline.state}>{stateText(pipeline)}</Badge>
+            <span class="muted">
               version {pipeline.version}, applied <Time at={pipeline.updated_at} />
               {describeNodes(pipeline)}
             </span>
@@ -61,6 +63,7 @@ function Panels({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element {
   const [version, setVersion] = useState(0);
   // Every second, also without a new response: then nothing has changed.
   useEffect(() => {
+    if (stoppedAt.value !== undefined) return;
     live.add(pipeline, now.value);
     setVersion(now.value);
   }, [now.value]);
@@ -69,7 +72,7 @@ function Panels({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element {
     stages.find(({ type }) => type !== "source") ?? stages[0];
   return (
     <>
-      <PipelineNotice pipeline={pipeline} finishedPerSecond={live.finishedPerSecond} />
+      <PipelineNotices pipeline={pipeline} finishedPerSecond={live.finishedPerSecond} />
       <Losses pipeline={pipeline} />
       <StageWarnings pipeline={pipeline} />
       <section class="panel" aria-labelledby="stages">
@@ -87,7 +90,7 @@ function Panels({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element {
       <LagPanel pipeline={pipeline} />
       <MirrorPanel pipeline={pipeline} />
       <HistoryPanel pipeline={pipeline} live={live.series} liveVersion={version} />
-      {tapped !== undefined && <TapPanel key={tapped.id} pipelineId={id} stage={tapped} />}
+      {tapped !== undefined && <TapPanel key={tapped.id} pipeline={pipeline} stage={tapped} />}
     </>
   );
 }

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
-import type { ApiRecord, Stage, TappedRecord } from "../../../../http/api/contract.ts";
+import type { ApiRecord, Pipeline, Stage, TappedRecord } from "../../../../http/api/contract.ts";
 import { useTap } from "../../api/tap.ts";
 import { Time } from "../../components/basics.tsx";
 import { Diff } from "../../components/code.tsx";
@@ -10,12 +10,13 @@ import { SearchGaps, WhereForm, whereInAddress } from "../../components/where.ts
 import { formatCount, plural } from "../../format.ts";
 import { formatJson } from "../../json_text.ts";
 import { query, setQuery } from "../../state/address.ts";
+import { stoppedAt } from "../../state/clock.ts";
 import { pause, resume } from "../../state/pipeline_actions.ts";
 import { perform } from "../../state/actions.ts";
 import { canChange } from "../../state/session.ts";
 import { AskButton, Button } from "./actions.tsx";
 
-type Props = { readonly pipelineId: string; readonly stage: Stage };
+type Props = { readonly pipeline: Pipeline; readonly stage: Stage };
 
 /** A sample of the records that pass a stage, and what the stage changes in one of them. */
 export function TapPanel(props: Props): JSX.Element {
@@ -30,11 +31,11 @@ export function TapPanel(props: Props): JSX.Element {
   );
 }
 
-function Sample({ pipelineId, stage }: Props): JSX.Element {
+function Sample({ pipeline, stage }: Props): JSX.Element {
   const [isOn, setOn] = useState(true);
   const [kept, setKept] = useState<TappedRecord>();
   const where = whereInAddress();
-  const { records, oneIn, counts, error } = useTap(pipelineId, stage.id, where, isOn);
+  const { records, oneIn, counts, error } = useTap(pipeline.id, stage.id, where, isOn);
   const selected = query.value.has("record") ? kept : undefined;
   // The list stands still while it is read.
   const [isPointed, setPointed] = useState(false);
@@ -51,7 +52,11 @@ function Sample({ pipelineId, stage }: Props): JSX.Element {
       <header>
         <h2 id="tap">Records passing {stage.id}</h2>
         <span class="muted">
-          {isOn ? oneIn > 1 ? `a sample, 1 in ${formatCount(oneIn)}` : "live" : "stopped"}
+          {!isOn || stoppedAt.value !== undefined
+            ? "stopped"
+            : oneIn > 1
+            ? `a sample, 1 in ${formatCount(oneIn)}`
+            : "live"}
         </span>
         <div class="row push">
           <Button
@@ -62,15 +67,13 @@ function Sample({ pipelineId, stage }: Props): JSX.Element {
             ? (
               <Button
                 label={`Resume ${stage.id}`}
-                class="desk"
-                onClick={() => void perform(resume(pipelineId, stage.id))}
+                onClick={() => void perform(resume(pipeline, stage))}
               />
             )
             : (
               <AskButton
                 label={`Pause ${stage.id}`}
-                class="desk"
-                action={pause(pipelineId, stage.id)}
+                action={pause(pipeline, stage)}
               />
             )}
         </div>

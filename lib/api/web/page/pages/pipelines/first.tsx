@@ -3,6 +3,7 @@ import { COMMANDS } from "../../../../http/api/commands.ts";
 import { call } from "../../api/client.ts";
 import { Command } from "../../components/basics.tsx";
 import { CodeLines } from "../../components/code.tsx";
+import { ClusterProblems } from "../../components/problems.tsx";
 import { type Action, perform } from "../../state/actions.ts";
 import { canChange } from "../../state/session.ts";
 import { addressOf } from "../../state/address.ts";
@@ -49,6 +50,7 @@ export function FirstPipeline(): JSX.Element {
   return (
     <>
       <h1>No pipelines yet</h1>
+      <ClusterProblems />
       <div class="split" style={{ "--cols": "7fr 5fr" }}>
         <section class="panel empty" aria-labelledby="start">
           <h2 id="start">Start with this one</h2>

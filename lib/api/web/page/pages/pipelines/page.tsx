@@ -7,7 +7,13 @@ import { Filter } from "../../components/filter.tsx";
 import { Bones, type Column, List } from "../../components/list.tsx";
 import { ClusterProblems } from "../../components/problems.tsx";
 import { Spark } from "../../components/spark.tsx";
-import { formatCount, formatDuration, formatRate, formatReason } from "../../format.ts";
+import {
+  formatCount,
+  formatDuration,
+  formatRate,
+  formatReason,
+  formatUnreachable,
+} from "../../format.ts";
 import { addressOf, query } from "../../state/address.ts";
 import { now } from "../../state/clock.ts";
 import { ratesOf, recordRates } from "../../state/rates.ts";
@@ -62,27 +68,34 @@ const COLUMNS: readonly Column<PipelineSummary>[] = [
     isNil: ({ dead_letters: count }) => count === 0,
     cell: ({ dead_letters: count }) => formatCount(count),
   },
-  {
-    title: "Last error",
-    isWide: true,
-    cell: ({ last_error: error, blocked }) =>
-      error === null
-        ? blocked && `${blocked.stage_id}: ${formatReason(blocked.reason)}`
-        : (
-          <span class={error.is_past ? "muted" : undefined}>
-            {error.is_past && "Past: "}
-            {error.stage_id}: {formatReason(error.message)}{" "}
-            <span class="muted">
-              <Time at={error.at} />
-            </span>
-          </span>
-        ),
-  },
+  { title: "Last error", isWide: true, cell: (pipeline) => <Errors pipeline={pipeline} /> },
 ];
+
+/** Why each blocked stage is blocked, and the last error of any other. */
+function Errors(
+  { pipeline: { problems, last_error: error } }: { readonly pipeline: PipelineSummary },
+): JSX.Element {
+  const blocks = problems.filter(({ code }) => code === "stage_blocked");
+  const reasons = new Set(blocks.map(({ stage, text }) => `${stage}: ${formatReason(text)}`));
+  return (
+    <>
+      {Array.from(reasons, (reason) => <div key={reason} class="clamp">{reason}</div>)}
+      {error !== null && !blocks.some(({ stage }) => stage === error.stage_id) && (
+        <div class={error.is_past ? "clamp muted" : "clamp"}>
+          {error.is_past && "Past: "}
+          {error.stage_id}: {formatReason(error.message)}{" "}
+          <span class="muted">
+            <Time at={error.at} />
+          </span>
+        </div>
+      )}
+    </>
+  );
+}
 
 export function PipelinesPage(): JSX.Element {
   const { data, error } = useLive("GET /api/pipelines", {});
-  const pipelines = data?.pipelines;
+  const { pipelines, unreachable_nodes: unreachable = [] } = data ?? {};
   useEffect(() => {
     if (pipelines !== undefined) recordRates(pipelines, now.peek());
   }, [pipelines]);
@@ -97,6 +110,12 @@ export function PipelinesPage(): JSX.Element {
         <Notice state="blocked" title="Pipelines can't be listed">{error}</Notice>
       )}
       <ClusterProblems />
+      {unreachable.length > 0 && (
+        <p class="why" data-state="held">
+          {formatUnreachable(unreachable)}: records and dead letters there can be missing from these
+          figures.
+        </p>
+      )}
       <section class="panel" aria-labelledby="all">
         <header>
           <h2 id="all" class="hidden">All pipelines</h2>
