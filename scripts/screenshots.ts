@@ -16,6 +16,8 @@ const FOLDER = fromFileUrl(new URL("../docs/images", import.meta.url));
 /** How long records flow before the pictures are taken, so that charts have something to show. */
 const FLOW_MS = 40_000;
 
+const JOB_RUNS = 4;
+
 /** How long a service is down before it is shown. */
 const OUTAGE_MS = 12_000;
 
@@ -56,6 +58,7 @@ const BLOCKED: readonly Shot[] = [
   { name: "blocked", path: "/pipelines/orders", width: 1_440, height: 1_140 },
   { name: "pipelines", path: "/pipelines", width: 1_440, height: 560 },
   { name: "services", path: "/services?service=mask", width: 1_440, height: 1_000 },
+  { name: "job", path: "/jobs/prices", width: 1_440, height: 760 },
   { name: "cluster", path: "/cluster", width: 1_440, height: 500 },
   {
     name: "apply",
@@ -113,6 +116,14 @@ function manifests(sink: string, warehouse: string): string {
     ...[["sensors", 120], ["sessions", 31], ["shipments", 6], ["audit-log", 14]].map((
       [name, rate],
     ) => simple(String(name), Number(rate))),
+    `apiVersion: conveyor.etl/v1
+kind: Job
+metadata: { name: prices }
+spec:
+  schedule: { cron: "30 2 * * *", timeZone: Europe/Berlin }
+  source: { generate: { count: 1200, rate: 2000, template: { id: record.sequence_number } } }
+  sink: { http: { url: "${sink}/prices", batch: json } }
+`,
   ].join("---\n");
 }
 
@@ -202,7 +213,10 @@ async function main(): Promise<void> {
     await register(await node.address());
     const flowing = await open(browser, url, FLOWING);
     const blocked = await open(browser, url, BLOCKED);
-    await sleep(FLOW_MS);
+    for (let i = 0; i < JOB_RUNS; i++) {
+      await post(`${url}/api/jobs/prices/run`, {});
+      await sleep(FLOW_MS / JOB_RUNS);
+    }
     await takePictures(flowing, FLOWING);
     await warehouse.shutdown();
     await sleep(OUTAGE_MS);

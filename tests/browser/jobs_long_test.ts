@@ -30,7 +30,7 @@ testInBrowser(
       await page.getByText("run 2 has failed").waitFor();
       await press(page, "Run prices");
       await page.getByText('job "prices" has run 2 by now').waitFor();
-      await press(page, "Cancel");
+      await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
       assert.equal((await call("GET /api/jobs/{id}", { id })).last_run?.number, 2);
 
       await page.getByRole("link", { name: "Run 2: failed, manual" }).press("ArrowLeft");

@@ -114,7 +114,7 @@ testInBrowser(
       await page.getByRole("heading", { name: "1 job" }).waitFor();
       await page.getByRole("link", { name: "Run 1: dead letters, manual" }).waitFor();
       await page.getByRole("link", { name: "team-a", exact: true }).first().click();
-      await page.getByText("The role viewer can't run or change jobs").waitFor();
+      await page.getByText("The role viewer can't change or run anything").waitFor();
       await page.getByText("hidden from this client").first().waitFor();
       assert.doesNotMatch(await page.content(), /top-secret/);
       await checkWidths(page, "viewer");

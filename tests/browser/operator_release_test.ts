@@ -54,10 +54,10 @@ testInBrowser("an operator creates, watches, repairs and corrects a pipeline", a
       await page.getByText(/refused/i).first().waitFor();
       await page.getByRole("button", { name: "Pause", exact: true }).click();
       await page.getByRole("button", { name: "Pause orders" }).click();
-      await page.getByText("orders is paused").waitFor();
+      await page.getByText("pipeline orders paused").waitFor();
       sink.start();
       await page.getByRole("button", { name: "Resume", exact: true }).click();
-      await page.getByText("orders is resumed").waitFor();
+      await page.getByText("pipeline orders resumed").waitFor();
 
       await page.getByRole("link", { name: /Dead letters 1/ }).click();
       await correctDeadLetter(page);

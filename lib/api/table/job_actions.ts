@@ -12,9 +12,9 @@ const VERSION_RULE = "Fail if the job has another version by now";
 
 const queryCount = () => z.coerce.number().pipe(z.uint32()).optional();
 const job = () => z.object({ id: z.string() });
+const seenVersion = () => job().extend({ version: z.uint32().optional().describe(VERSION_RULE) });
 const seenJob = () =>
-  job().extend({
-    version: z.uint32().optional().describe(VERSION_RULE),
+  seenVersion().extend({
     last_run: z.uint32().optional().describe("Fail if the last run has another number; 0 for none"),
   });
 const result = () => z.object({ job_id: z.string(), message });
@@ -86,10 +86,10 @@ export const JOB_ACTIONS = [
     summary: "Pause the schedule of a job",
     permission,
     route: "POST /api/jobs/{id}/pause",
-    input: job,
+    input: seenVersion,
     output: pauseResult,
-    run: async ({ id: job_id }, call) => {
-      const { changed } = await call({ job_id });
+    run: async ({ id: job_id, version }, call) => {
+      const { changed } = await call({ job_id, ...toExpectations({ version }) });
       const message = `job ${job_id} ${changed ? "paused" : "is paused already"}`;
       return { job_id, message, is_changed: changed };
     },
@@ -97,6 +97,7 @@ export const JOB_ACTIONS = [
       kind: "action",
       words: ["pause", "job"],
       arguments: { id: "ID" },
+      flags: { version: "if-version" },
       description: "A paused job starts no run by itself. A run that has started ends as usual.",
       examples: [["Stop the schedule of a job", "pause job payments"]],
       text,
@@ -106,10 +107,10 @@ export const JOB_ACTIONS = [
     summary: "Resume the schedule of a job",
     permission,
     route: "POST /api/jobs/{id}/resume",
-    input: job,
+    input: seenVersion,
     output: pauseResult,
-    run: async ({ id: job_id }, call) => {
-      const { changed } = await call({ job_id });
+    run: async ({ id: job_id, version }, call) => {
+      const { changed } = await call({ job_id, ...toExpectations({ version }) });
       const message = `job ${job_id} ${changed ? "resumed" : "is not paused"}`;
       return { job_id, message, is_changed: changed };
     },
@@ -117,6 +118,7 @@ export const JOB_ACTIONS = [
       kind: "action",
       words: ["resume", "job"],
       arguments: { id: "ID" },
+      flags: { version: "if-version" },
       examples: [["Continue the schedule of a job", "resume job payments"]],
       text,
     },

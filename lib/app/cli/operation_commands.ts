@@ -30,7 +30,8 @@ export const OPERATION_COMMANDS: readonly CliCommand[] = OPERATIONS.flatMap((row
       ...Object.values(command.arguments).map((name = "") => ({ name, isRequired: true })),
     ],
     flags: [
-      ...Object.values(command.flags ?? {}).flatMap((flag) => flag ?? []),
+      ...subcommands.flatMap((it) => it.kind === "action" ? Object.values(it.flags ?? {}) : [])
+        .flatMap((flag) => flag ?? []),
       "output",
       "server",
     ],

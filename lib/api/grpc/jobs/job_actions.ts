@@ -73,8 +73,9 @@ export function addJobActions(
   });
 
   for (const [method, isPaused] of [[PauseJob, true], [ResumeJob, false]] as const) {
-    methods.unary(method, async ({ job_id: jobId }, call) => {
-      await readJob(jobId, call);
+    methods.unary(method, async (request, call) => {
+      const { job_id: jobId } = request;
+      checkExpectations(await readJob(jobId, call), request);
       return (await plane.propose({ type: "pause_job", jobId, isPaused }, call)).result;
     });
   }

@@ -7,6 +7,7 @@ const PROGRAM = "conveyor-etl-router";
 
 type Pipeline = { readonly id: string };
 type Job = { readonly id: string };
+type SeenJob = Job & { readonly version: number };
 type SeenPipeline = Pipeline & { readonly revision?: number | undefined };
 type Stage = SeenPipeline & { readonly stage_id?: string | undefined };
 type Cutover = Pipeline & {
@@ -63,15 +64,14 @@ export const COMMANDS = {
     command("peek", id, ...flag("where", where)),
   getRun: ({ id, number }: Job & { readonly number: number }) =>
     command("describe", "job", id, ...flag("run", number)),
-  runJob: ({ id, from_start }: Job & { readonly from_start: boolean }) =>
-    command("run", "job", id, ...(from_start ? ["--from-start"] : [])),
-  backfillJob: ({ id, from, to }: Job & { readonly from: string; readonly to: string }) =>
-    command("run", "job", id, ...flag("from", from), ...flag("to", to)),
+  runJob: (job: SeenJob & { readonly from_start: boolean }) =>
+    jobCommand("run", job, ...(job.from_start ? ["--from-start"] : [])),
+  backfillJob: (job: SeenJob & { readonly from: string; readonly to: string }) =>
+    jobCommand("run", job, ...flag("from", job.from), ...flag("to", job.to)),
   cancelJob: ({ id }: Job) => command("cancel", "job", id),
-  pauseJob: ({ id }: Job) => command("pause", "job", id),
-  resumeJob: ({ id }: Job) => command("resume", "job", id),
-  deleteJob: ({ id, version }: Job & { readonly version: number }) =>
-    command("delete", "job", id, ...flag("if-version", version)),
+  pauseJob: (job: SeenJob) => jobCommand("pause", job),
+  resumeJob: (job: SeenJob) => jobCommand("resume", job),
+  deleteJob: (job: SeenJob) => jobCommand("delete", job),
   validateManifest: () => command("apply", "-f", "pipeline.yaml", "--dry-run"),
   applyManifest: () => command("apply", "-f", "pipeline.yaml"),
   listDeadLetters: (letters: DeadLetters) => command("dead", "list", ...selection(letters)),
@@ -104,6 +104,10 @@ function command(...args: readonly string[]): string {
     /^[\w./:@=+,-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`
   );
   return [PROGRAM, ...quoted].join(" ");
+}
+
+function jobCommand(name: string, { id, version }: SeenJob, ...flags: readonly string[]): string {
+  return command(name, "job", id, ...flags, ...flag("if-version", version));
 }
 
 function flag(name: string, value: string | number | undefined): string[] {

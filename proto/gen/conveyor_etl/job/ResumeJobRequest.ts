@@ -2,8 +2,18 @@
 
 export interface ResumeJobRequest {
   "job_id"?: string;
+  /**
+   * Fails with ABORTED if the job has another version.
+   */
+  "expected_version"?: number;
+  "_expected_version"?: "expected_version";
 }
 
 export interface ResumeJobRequest__Output {
   "job_id": string;
+  /**
+   * Fails with ABORTED if the job has another version.
+   */
+  "expected_version"?: number;
+  "_expected_version"?: "expected_version";
 }

@@ -8,9 +8,8 @@ type Props = {
   readonly subject: string;
 };
 
-/** Says why a response is missing, or that the shown one is old. */
+/** Says why a response is missing. `InterruptionNotice` says when the shown one is old. */
 export function LiveNotice({ live: { data, error }, subject }: Props): JSX.Element | null {
-  if (error === undefined) return null;
-  const title = `${subject} ${data === undefined ? "can't be shown" : "may be out of date"}`;
-  return <Notice state="blocked" title={title}>{error}</Notice>;
+  if (error === undefined || data !== undefined) return null;
+  return <Notice state="blocked" title={`${subject} can't be shown`}>{error}</Notice>;
 }

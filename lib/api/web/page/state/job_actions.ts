@@ -16,7 +16,7 @@ export function runNow(job: Job, isFromStart: boolean): Action {
       : `${subject} It does not wait for other jobs.`,
     button: `Run ${id}`,
     isRisk: isFromStart,
-    command: () => COMMANDS.runJob({ id, from_start: isFromStart }),
+    command: () => COMMANDS.runJob({ id, version: job.version, from_start: isFromStart }),
     run: () =>
       call("POST /api/jobs/{id}/run", { ...seenOf(job), from_start: isFromStart }).then(messageOf),
   };
@@ -31,7 +31,8 @@ export function backfill(job: Job): Action {
       `${schedule?.time_zone}, such as 2026-03-01 or 2026-03-01T14:00.`,
     button: `Backfill ${id}`,
     fields: [{ ...field, label: "From" }, { ...field, label: "To (not included)" }],
-    command: (from, to) => COMMANDS.backfillJob({ id, from: from || "FROM", to: to || "TO" }),
+    command: (from, to) =>
+      COMMANDS.backfillJob({ id, version: job.version, from: from || "FROM", to: to || "TO" }),
     run: (from = "", to = "") =>
       call("POST /api/jobs/{id}/backfill", { ...seenOf(job), from: from.trim(), to: to.trim() })
         .then(messageOf),
@@ -57,25 +58,25 @@ export function cancel({ job_id: id, last_run: run, backfill }: Job): Action {
   };
 }
 
-export function pause({ job_id: id }: Job): Action {
+export function pause({ job_id: id, version }: Job): Action {
   return {
     title: `Pause ${id}?`,
     text: "Its schedule stops, and the jobs after it wait. A run that has started ends as usual.",
     button: `Pause ${id}`,
-    command: () => COMMANDS.pauseJob({ id }),
-    run: () => call("POST /api/jobs/{id}/pause", { id }).then(messageOf),
+    command: () => COMMANDS.pauseJob({ id, version }),
+    run: () => call("POST /api/jobs/{id}/pause", { id, version }).then(messageOf),
   };
 }
 
-export function resume({ job_id: id, uses_period }: Job): Action {
+export function resume({ job_id: id, version, uses_period }: Job): Action {
   return {
     title: `Resume ${id}?`,
     text: uses_period
       ? "It runs once for each period that it has missed."
       : "If it has missed slots, it runs once now.",
     button: `Resume ${id}`,
-    command: () => COMMANDS.resumeJob({ id }),
-    run: () => call("POST /api/jobs/{id}/resume", { id }).then(messageOf),
+    command: () => COMMANDS.resumeJob({ id, version }),
+    run: () => call("POST /api/jobs/{id}/resume", { id, version }).then(messageOf),
   };
 }
 

@@ -8,14 +8,17 @@ import {
   type Verification,
 } from "../../../../http/api/verification.ts";
 import { call } from "../../api/client.ts";
+import { Time } from "../../components/basics.tsx";
 import type { Action } from "../../state/actions.ts";
+import { now } from "../../state/clock.ts";
 import { canChange } from "../../state/session.ts";
 import { AskButton } from "./actions.tsx";
 
 /** Compares and repairs the tables of a pipeline that reads the changes of a database. */
 export function MirrorPanel({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element | null {
   const { id, stages } = pipeline;
-  const [result, setResult] = useState<Verification | undefined>(undefined);
+  const [result, setResult] = useState<Verification & { readonly at: number }>();
+  const show = (verification: Verification) => setResult({ ...verification, at: now.peek() });
   if (!canChange.value || !stages.some(({ builtin }) => builtin.endsWith("_changes"))) return null;
   const differences = result?.tables.flatMap(describeDifferences) ?? [];
   const canRepair = result?.tables.some(({ differing, repaired }) => differing > repaired);
@@ -23,12 +26,15 @@ export function MirrorPanel({ pipeline }: { readonly pipeline: Pipeline }): JSX.
     <section class="panel" aria-labelledby="mirror">
       <header>
         <h2 id="mirror">Mirror</h2>
-        <AskButton label="Verify…" class="push" action={verify(id, false, setResult)} />
-        {canRepair && <AskButton label="Repair…" action={verify(id, true, setResult)} />}
+        <AskButton label="Verify…" class="push" action={verify(id, false, show)} />
+        {canRepair && <AskButton label="Repair…" action={verify(id, true, show)} />}
         <AskButton label="Read a table again…" action={reread(id)} />
       </header>
       {result !== undefined && (
         <div class="body">
+          <p class="muted">
+            Compared at <Time at={result.at} precision="seconds" />
+          </p>
           {result.tables.map((it) => (
             <p key={`${it.table} ${it.stage_id}`}>
               {it.table} in {it.stage_id}: {describeResult(it)}
@@ -67,8 +73,8 @@ function reread(id: string): Action {
     fields: [{ label: "Table", value: "", pattern: ".+" }],
     command: (table) => COMMANDS.rereadTable({ id, table: table || "TABLE" }),
     run: async (name) => {
-      const { table } = await call("POST /api/pipelines/{id}/reread", { id, table: name });
-      return `${table} will be read again`;
+      const { message } = await call("POST /api/pipelines/{id}/reread", { id, table: name });
+      return message;
     },
   };
 }

@@ -7,6 +7,7 @@ import { Time } from "../../components/basics.tsx";
 import { type Column, List } from "../../components/list.tsx";
 import { Payload, textOf } from "../../components/payload.tsx";
 import { formatUnreachable, plural } from "../../format.ts";
+import { now } from "../../state/clock.ts";
 import { canChange } from "../../state/session.ts";
 import { Button } from "./actions.tsx";
 
@@ -20,11 +21,13 @@ export function WaitingPanel({ pipeline }: { readonly pipeline: Pipeline }): JSX
   const { id, backlog, oldest_waiting_ms: lagMs } = pipeline;
   const [waiting, setWaiting] = useState<Output<typeof ROUTE>>();
   const [opened, setOpened] = useState<WaitingRecord>();
+  const [readAt, setReadAt] = useState(0);
   const [error, setError] = useState("");
   const isWaiting = backlog > 0 && lagMs >= MIN_LAG_MS;
   if (!canChange.value || (waiting === undefined && !isWaiting)) return null;
   const show = (loaded?: Output<typeof ROUTE>) => {
     setWaiting(loaded);
+    setReadAt(now.peek());
     setOpened(undefined);
     setError("");
   };
@@ -51,6 +54,14 @@ export function WaitingPanel({ pipeline }: { readonly pipeline: Pipeline }): JSX
           keyOf={(it) => String(records.indexOf(it))}
           isCurrent={(it) => it === opened}
         />
+      )}
+      {waiting !== undefined && (
+        <footer class="muted">
+          <p>
+            The oldest {plural(records.length, "record")} at{" "}
+            <Time at={readAt} precision="seconds" />
+          </p>
+        </footer>
       )}
     </section>
   );
