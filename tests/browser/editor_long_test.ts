@@ -52,7 +52,7 @@ testInBrowser("a manifest is completed, marked and tried", (browser) =>
     await page.setViewportSize({ width: 390, height: 844 });
     await page.waitForFunction("document.documentElement.scrollWidth <= 390");
     await page.getByRole("button", { name: "Apply orders" }).click();
-    await page.getByText("orders is created").waitFor();
+    await page.getByText("pipeline orders created").waitFor();
     await page.goto(`${url}/apply?pipeline=orders`);
     await page.getByRole("button", { name: "Take one from orders" }).click();
     await record(1).getByText(/"note":"sampled"/).first().waitFor();

@@ -78,10 +78,12 @@ testInBrowser(
       await page.waitForURL(`${url}/jobs/nightly`);
       await page.getByRole("link", { name: "Edit" }).click();
       await page.getByRole("button", { name: "Nothing to apply" }).waitFor();
-      await apply("nightly", ENDLESS);
       await page.locator(".cm-content").fill(jobManifest("nightly"));
+      await page.getByRole("button", { name: "Apply nightly", disabled: false }).waitFor();
+      await apply("nightly", ENDLESS);
       await press(page, "Apply nightly");
-      await page.getByText('version 1 was expected, but job "nightly" has 2').waitFor();
+      await page.getByText("version 1 was expected, but it has version 2 now").waitFor();
+      await page.getByRole("button", { name: "Keep my text as it is" }).waitFor();
       assert.equal((await call("GET /api/jobs/{id}", { id: "nightly" })).version, 2);
 
       const manifest = Array.from({ length: 101 }, (_, i) => jobManifest(`a${i}`)).join("");

@@ -87,7 +87,7 @@ async function createPipeline(page: Page, manifest: string): Promise<void> {
   await page.getByText(/Line \d+: warning: .*format/).waitFor();
   await editor.fill(manifest);
   await page.getByRole("button", { name: "Apply orders" }).click();
-  await page.getByText("orders is created").waitFor();
+  await page.getByText("pipeline orders created").waitFor();
   await page.getByRole("heading", { name: "orders" }).waitFor();
 }
 

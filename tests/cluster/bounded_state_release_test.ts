@@ -99,7 +99,7 @@ async function correctClock(cluster: TestCluster, clocks: readonly ShiftedClock[
   assert.match(await command(follower, "token", "list"), /month/);
   const offset = { group_id: "billing", source_id: "shop", partition: 0, offset: "5", members: 0 };
   for (const resource of ["groups", "offsets"]) {
-    assert.deepEqual(await listed(follower, resource, "group_offsets"), [offset]);
+    assert.deepEqual(await listed(follower, resource, "group_offsets"), [{ ...offset, lag: null }]);
     assert.match(await command(follower, "get", resource), /billing +shop +0 +5 +0/);
   }
   await command(follower, "delete", "group", "billing");

@@ -234,7 +234,7 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       const committed = { group_id: "billing", source_id: "shop", partition: 2, offset: "7" };
       await node.call(PROTOS.checkpoint.CommitGroupOffset, committed);
       const { group_offsets } = await api.call("GET /api/group-offsets", {});
-      assert.deepEqual(group_offsets, [{ ...committed, members: 0 }]);
+      assert.deepEqual(group_offsets, [{ ...committed, lag: null, members: 0 }]);
       const group = { group_id: "billing" };
       await api.call("DELETE /api/group-offsets/{group_id}", group);
       assert.equal((await api.request("DELETE /api/group-offsets/{group_id}", group)).status, 404);

@@ -5,12 +5,13 @@ import { loadProtos } from "../grpc/rpc/protos.ts";
 import type { CompiledJob } from "../../model/manifest/mod.ts";
 import { toReplacement } from "../../engine/catalog/mod.ts";
 import { required } from "../table/mod.ts";
+import { requireVersion, tagOf } from "./apply_guard.ts";
 import type { AppliedPipeline, ApplyOptions } from "./apply_pipeline.ts";
 import { describeJobEdits } from "./describe_edits.ts";
 import { findJob } from "./find_job.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
 
-export type ApplyJobOptions = Pick<ApplyOptions, "isDryRun" | "expectedVersion"> & {
+export type ApplyJobOptions = Omit<ApplyOptions, "listsObstacles"> & {
   /** The jobs that are applied together with this one. A dry run has not created them. */
   readonly siblings: readonly CompiledJob[];
 };
@@ -19,7 +20,7 @@ export type ApplyJobOptions = Pick<ApplyOptions, "isDryRun" | "expectedVersion">
 export async function applyJob(
   caller: GrpcCaller,
   job: CompiledJob,
-  { isDryRun, expectedVersion, siblings }: ApplyJobOptions,
+  { isDryRun, expectedVersion, onRead, siblings }: ApplyJobOptions,
 ): Promise<AppliedPipeline> {
   const { admin, jobs } = loadProtos();
   const current = await findJob(caller, job.spec.id);
@@ -29,15 +30,18 @@ export async function applyJob(
   const { enabled } = job.setsEnabled ? spec : stored ?? spec;
   const pipeline = toStoredPipeline(admin, { ...spec, enabled });
   const version = String(current?.status?.version ?? 0);
+  const tag = tagOf(version, before);
+  onRead?.(tag);
+  requireVersion(expectedVersion, tag);
   const { changed } = await caller.call(jobs.PutJob, {
     config: { pipeline, settings: toWireSettings(job.settings) },
     // Fails if another client has changed the job since it was read.
-    expected_version: Number(expectedVersion ?? version),
+    expected_version: Number(version),
     validate_only: isDryRun,
     assumed_jobs: job.settings.after.map(({ jobId }) => jobId)
       .filter((jobId) => siblings.some((it) => it.spec.id === jobId)),
   });
-  const result = { version, edits: [], effects: [] };
+  const result = { version, tag, edits: [], effects: [] };
   if (!changed) return { ...result, action: "unchanged" };
   if (before === undefined) return { ...result, action: "created" };
   return { ...result, action: "updated", edits: describeJobEdits(before, pipeline, job.settings) };

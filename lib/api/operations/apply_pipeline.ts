@@ -10,6 +10,7 @@ import {
   sourceOfChanges,
   toReplacement,
 } from "../../engine/catalog/mod.ts";
+import { requireVersion, tagOf } from "./apply_guard.ts";
 import { describeEdits } from "./describe_edits.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
 
@@ -17,6 +18,8 @@ export type AppliedPipeline = {
   readonly action: "created" | "updated" | "unchanged";
   /** The version that was replaced; "0" if the pipeline is new. */
   readonly version: string;
+  /** That version as `tagOf` names it. */
+  readonly tag: string;
   /** The changes to the stored pipeline, one per line, in the words of the manifest. */
   readonly edits: readonly string[];
   readonly effects: readonly EditEffect[];
@@ -29,15 +32,17 @@ export type ApplyOptions = {
   readonly isDryRun: boolean;
   /** In a dry run, the node compares the tables of a mirror. */
   readonly listsObstacles?: boolean;
-  /** Fails with `aborted` if the stored pipeline has another version. */
+  /** Fails with `aborted` if the stored pipeline has another version or tag. */
   readonly expectedVersion?: string | undefined;
+  /** Gets the stored tag, also if the change then fails. */
+  readonly onRead?: (tag: string) => void;
 };
 
 /** Creates or updates a pipeline, unless it is stored already. */
 export async function applyPipeline(
   caller: GrpcCaller,
   pipeline: CompiledPipeline,
-  { isDryRun, listsObstacles = false, expectedVersion }: ApplyOptions,
+  { isDryRun, listsObstacles = false, expectedVersion, onRead }: ApplyOptions,
 ): Promise<AppliedPipeline> {
   const { admin } = loadProtos();
   const { CreatePipeline, UpdatePipeline, GetPipeline } = admin;
@@ -47,15 +52,14 @@ export async function applyPipeline(
   const { enabled } = pipeline.setsEnabled ? spec : current.config ?? spec;
   const config = toStoredPipeline(admin, { ...spec, enabled });
   const version = current.found ? current.status?.version ?? "0" : "0";
-  if (expectedVersion !== undefined && expectedVersion !== version) {
-    const message = `version ${expectedVersion} was expected, but the pipeline has ${version}`;
-    throw new ConveyorError("aborted", message);
-  }
+  const tag = tagOf(version, current.config);
+  onRead?.(tag);
+  requireVersion(expectedVersion, tag);
   const list_obstacles = isDryRun && listsObstacles && sourceOfChanges(spec) !== undefined;
   const request = { config, validate_only: isDryRun, list_obstacles };
   if (!current.found || current.config === null) {
     const found = obstaclesOf(await caller.call(CreatePipeline, request));
-    return { action: "created", version, ...NO_CHANGES, ...found };
+    return { action: "created", version, tag, ...NO_CHANGES, ...found };
   }
   const isSame = isDeepStrictEqual(current.config, config);
   const found = isSame && !list_obstacles ? {} : obstaclesOf(
@@ -66,7 +70,7 @@ export async function applyPipeline(
       expected_version: version,
     }),
   );
-  if (isSame) return { action: "unchanged", version, ...NO_CHANGES, ...found };
+  if (isSame) return { action: "unchanged", version, tag, ...NO_CHANGES, ...found };
   const stages = Object.entries(current.status?.stage_statuses ?? {});
   const effects = stored === undefined ? [] : findEditEffects(stored, spec, {
     waitingCount: Number(current.status?.ledger?.waiting ?? 0),
@@ -76,6 +80,7 @@ export async function applyPipeline(
     ...found,
     action: "updated",
     version,
+    tag,
     edits: describeEdits(current.config, config),
     effects: [
       ...effects.map(({ severity, message }) => ({ severity, message })),

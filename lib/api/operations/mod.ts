@@ -19,4 +19,4 @@ export {
 } from "./dead_letter_ids.ts";
 export * from "./find_dead_letters.ts";
 export { formatCondition } from "./format_condition.ts";
-export { type OffsetReset, resetOffsets } from "./reset_offsets.ts";
+export { formatReset, resetOffsets } from "./reset_offsets.ts";

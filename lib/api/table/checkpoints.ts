@@ -74,12 +74,16 @@ export const CHECKPOINT_OPERATIONS = [
     summary: "Delete the checkpoint of a service",
     permission: operateServices(({ service_id }) => [service_id]),
     route: "DELETE /api/checkpoints/{service_id}",
-    input: service,
-    output: service,
-    run: async ({ service_id }, call) => {
-      const { deleted } = await call({ service_id });
+    input: () =>
+      service().extend({
+        created_at: time.optional().describe("Fail if the checkpoint is of another time"),
+      }),
+    output: () => service().extend({ message: z.string() }),
+    run: async ({ service_id, created_at }, call) => {
+      const expected_created_at = created_at === undefined ? null : toTimestamp(created_at);
+      const { deleted } = await call({ service_id, expected_created_at });
       if (!deleted) throw checkpointNotFound(service_id);
-      return { service_id };
+      return { service_id, message: `checkpoint ${service_id} deleted` };
     },
     command: {
       kind: "action",
@@ -89,8 +93,8 @@ export const CHECKPOINT_OPERATIONS = [
         "Delete the checkpoint of the service with the id mask-1",
         "delete checkpoint mask-1",
       ]],
-      text: ({ service_id }) => `checkpoint ${service_id} deleted`,
-      json: (output) => ({ ...output, action: "deleted" }),
+      text: ({ message }) => message,
+      json: ({ service_id }) => ({ service_id, action: "deleted" }),
     },
   }),
   operation("checkpoint", "ListWatermarks", {
@@ -132,8 +136,19 @@ export function isUnderName(id: string, name: string): boolean {
   return name === "" || id === name || id.startsWith(`${name}/`);
 }
 
+/** Throws `aborted` if the client has seen another offset. A partition without a commit has 0. */
+export function requireOffset(expected: string | undefined, offset: bigint = 0n): void {
+  if (expected === undefined || BigInt(expected) === offset) return;
+  throw new ConveyorError("aborted", `offset ${expected} was expected, but it is ${offset} now`);
+}
+
 export function checkpointNotFound(serviceId: string): ConveyorError {
   return new ConveyorError("not_found", `service ${JSON.stringify(serviceId)} has no checkpoint`);
+}
+
+function toTimestamp(time: string): { seconds: number; nanos: number } {
+  const ms = Date.parse(time);
+  return { seconds: Math.floor(ms / 1_000), nanos: ms % 1_000 * 1e6 };
 }
 
 function toCheckpoint(info: CheckpointInfo__Output): Checkpoint {

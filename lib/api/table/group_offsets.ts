@@ -10,7 +10,8 @@ const groupOffset = () =>
   group().extend({
     source_id: z.string(),
     partition: count,
-    offset,
+    offset: offset.describe("0 if the group has not committed in this partition"),
+    lag: count.nullable().describe("Records up to the offset of the source; null if that has none"),
     members: count.describe("Current members of the group"),
   });
 
@@ -21,6 +22,7 @@ export const GROUP_OFFSET_OPERATIONS = [
     summary: "List the offsets of consumer groups",
     permission: allow(EVERYONE),
     route: "GET /api/group-offsets",
+    isWatchable: true,
     input: () => z.object({ name: z.string().optional().describe("The id of a group"), ...page }),
     output: () => z.object({ group_offsets: z.array(groupOffset()), next }),
     run: async ({ name = "", after = "", limit = 0 }, call) => {
@@ -50,13 +52,21 @@ export const GROUP_OFFSET_OPERATIONS = [
   }),
 ] as const;
 
-/** Converts the offsets of a group to table rows, one for each partition. */
+/** Returns a row for each partition of the group's sources. All of one without a commit is lag. */
 export function toGroupOffsets(
-  { group_id, source_offsets, members }: GroupOffsets__Output,
+  { group_id, source_offsets, latest_offsets, members }: GroupOffsets__Output,
 ): GroupOffset[] {
-  return Object.entries(source_offsets).flatMap(([source_id, { offsets }]) =>
-    Object.entries(offsets).map(([key, offset]) => {
-      return { group_id, source_id, partition: Number(key), offset, members };
-    })
-  );
+  return Object.entries(source_offsets).flatMap(([source_id, { offsets }]) => {
+    const latest = latest_offsets[source_id]?.offsets ?? {};
+    return Object.keys({ ...latest, ...offsets }).map(Number).map((partition) => {
+      const offset = offsets[partition] ?? "0";
+      const end = latest[partition];
+      const lag = end === undefined ? null : countBetween(offset, end);
+      return { group_id, source_id, partition, offset, lag, members };
+    });
+  });
+}
+
+function countBetween(from: string, to: string): number {
+  return Math.min(Math.max(0, Number(BigInt(to) - BigInt(from))), Number.MAX_SAFE_INTEGER);
 }

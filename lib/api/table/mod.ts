@@ -5,7 +5,7 @@
  * Owns: the rows, and the permissions of the methods that have none.
  * Never: loads gRPC or a server, since every command reads this table at its start.
  */
-export { checkpointNotFound, isUnderName } from "./checkpoints.ts";
+export { checkpointNotFound, isUnderName, requireOffset } from "./checkpoints.ts";
 export * as fields from "./fields.ts";
 export { formatCount, formatTime, required } from "./format.ts";
 export { JOB_ACTIONS } from "./job_actions.ts";

@@ -68,6 +68,11 @@ const DECLARED_FLAGS = {
     help: "Directory for a temporary copy of the data (default: the temporary folder)",
   },
   "dry-run": { help: "Check and show what would change, without changing it" },
+  "if-version": {
+    value: "NAME=VERSION",
+    isRepeatable: true,
+    help: "Apply nothing unless NAME has this version, or is new for 0; can be repeated",
+  },
   drain: { help: "Wait until all accepted records are processed" },
   force: { help: "Proceed even if records can be lost, skip a step or overwrite newer rows" },
   committed: { help: "Replay only what the committed offset has passed" },
@@ -161,6 +166,7 @@ const DECLARED_FLAGS = {
     value: "NUMBER",
     help: "Only this partition (default: all partitions of the source)",
   },
+  "if-offset": { value: "OFFSET", help: "Reset nothing unless --partition has this offset" },
   to: { value: "OFFSET", help: "Number of the last record that counts as processed" },
   output: {
     short: "o",

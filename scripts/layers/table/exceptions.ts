@@ -33,7 +33,8 @@ export const ENTRIES: readonly string[] = [
   "api/grpc/pipelines/pipeline_config.ts",
   "api/grpc/pipelines/stage_options.ts",
   // Apart from api/operations/mod.ts, so that most commands do not load the built-in steps.
-  "api/operations/apply_job.ts",
+  "api/operations/apply_guard.ts",
+  "api/operations/apply_manifests.ts",
   "api/operations/apply_pipeline.ts",
   "api/operations/find_job.ts",
   "api/operations/load_pipelines.ts",
@@ -47,6 +48,7 @@ export const ENTRIES: readonly string[] = [
   "api/http/api/contract.ts",
   "api/http/api/commands.ts",
   "api/http/api/request.ts",
+  "api/http/api/reset_command.ts",
   "api/http/api/verification.ts",
 ];
 

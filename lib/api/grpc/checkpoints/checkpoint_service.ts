@@ -28,7 +28,10 @@ import { toTimestamp } from "../rpc/encoding/time.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
+import { requireOffset } from "../../table/mod.ts";
 import { addLists } from "./lists.ts";
+import { requireCheckpoint } from "./require_checkpoint.ts";
+import { findResetObstacle } from "./reset_obstacle.ts";
 
 /** Changes offsets of partitions that may have an owner. */
 export type OffsetChanges = Pick<ClusterOffsets, "resetOffset" | "deleteOffsets" | "releaseAll">;
@@ -60,8 +63,16 @@ function addOffsets(
 ): void {
   methods.unary(service.CommitOffset, async (request, call) => {
     const command = requests.parseCommitOffset(request);
-    if (command.reset) await offsets.resetOffset(command, call);
-    else await plane.propose(command, call);
+    if (command.reset) {
+      const { sourceId, partition } = command;
+      await plane.read((state) => {
+        const committed = state.offsets.get(sourceId)?.get(partition);
+        requireOffset(request.expected_offset, committed?.offset);
+        const obstacle = findResetObstacle(state, command);
+        if (obstacle !== undefined) throw new ConveyorError("failed_precondition", obstacle);
+      }, { consistency: "linearizable", signal: call.signal });
+      await offsets.resetOffset(command, call);
+    } else await plane.propose(command, call);
     return { success: true };
   });
 
@@ -86,7 +97,16 @@ function addGroupOffsets(
   { plane }: HandlerContext,
 ): void {
   methods.unary(service.CommitGroupOffset, async (request, call) => {
-    await plane.propose(requests.parseCommitGroupOffset(request), call);
+    const command = requests.parseCommitGroupOffset(request);
+    if (request.expected_offset !== undefined) {
+      const { groupId, sourceId, partition } = command;
+      const committed = await plane.read(
+        (state) => state.groupOffsets.get(groupId)?.get(sourceId)?.get(partition),
+        { consistency: "linearizable", signal: call.signal },
+      );
+      requireOffset(request.expected_offset, committed?.offset);
+    }
+    await plane.propose(command, call);
     return { success: true };
   });
 
@@ -148,7 +168,14 @@ function addCheckpoints(
   });
 
   methods.unary(service.DeleteCheckpoint, async (request, call) => {
-    const { result } = await plane.propose(requests.parseDeleteCheckpoint(request), call);
+    const command = requests.parseDeleteCheckpoint(request);
+    if (request.expected_created_at !== null) {
+      await plane.read(
+        (state) => requireCheckpoint(request, getCheckpoint(state, command.serviceId)),
+        { consistency: "linearizable", signal: call.signal },
+      );
+    }
+    const { result } = await plane.propose(command, call);
     return { deleted: result.changed };
   });
 }

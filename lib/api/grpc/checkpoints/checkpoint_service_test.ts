@@ -51,6 +51,24 @@ Deno.test("sources with committed offsets are listed in pages", () =>
     assert.equal(refused.details, "limit: must be at most 1000, got 1001");
   }));
 
+Deno.test("a reset or a deletion fails if the client has seen something else", () =>
+  withGrpcServer(async (grpc) => {
+    const { CommitOffset, CommitGroupOffset, SaveCheckpoint, DeleteCheckpoint } =
+      grpc.protos.checkpoint;
+    for (const method of [CommitOffset, CommitGroupOffset] as typeof CommitGroupOffset[]) {
+      const reset = { group_id: "g", source_id: "s", offset: 1, reset: true };
+      await grpc.call(method, { ...reset, offset: 9, expected_offset: 0 });
+      const { code, details } = await grpc.callError(method, { ...reset, expected_offset: 5 });
+      assert.deepEqual([code, details], [Code.ABORTED, "offset 5 was expected, but it is 9 now"]);
+      await grpc.call(method, { ...reset, expected_offset: 9 });
+    }
+    const { created_at } = await grpc.call(SaveCheckpoint, { service_id: "a" });
+    const stale = { service_id: "a", expected_created_at: { seconds: 1 } };
+    assert.equal((await grpc.callError(DeleteCheckpoint, stale)).code, Code.ABORTED);
+    const seen = { service_id: "a", expected_created_at: created_at };
+    assert.deepEqual(await grpc.call(DeleteCheckpoint, seen), { deleted: true });
+  }));
+
 Deno.test("an offset moves back only with reset", () =>
   withGrpcServer(async (grpc) => {
     const { CommitOffset, GetSourceOffset } = grpc.protos.checkpoint;

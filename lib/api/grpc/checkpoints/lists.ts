@@ -2,6 +2,7 @@ import { mayCall } from "../../../base/auth/mod.ts";
 import {
   findPipelineIds,
   getGroupOffsets,
+  getPublicPartitions,
   listCheckpoints,
   listGroupsWithOffsets,
   listSources,
@@ -59,11 +60,16 @@ export function addLists(
     return plane.read((state, revision) => {
       const isSelected = (id: string) => isUnderName(id, name);
       const { items, next } = listGroupsWithOffsets(state, { ...query, isSelected });
-      const groups = items.map((groupId) => ({
-        group_id: groupId,
-        source_offsets: toOffsetsBySource(getGroupOffsets(state, groupId)),
-        members: state.groups.get(groupId)?.members.length ?? 0,
-      }));
+      const groups = items.map((groupId) => {
+        const committed = getGroupOffsets(state, groupId);
+        const latest = committed.keys().map((id) => [id, getPublicPartitions(state, id)] as const);
+        return {
+          group_id: groupId,
+          source_offsets: toOffsetsBySource(committed),
+          members: state.groups.get(groupId)?.members.length ?? 0,
+          latest_offsets: toOffsetsBySource(new Map(latest)),
+        };
+      });
       return { groups, next, revision };
     }, call.readOptions());
   });

@@ -3,7 +3,6 @@ import type { PushRouter } from "../../../engine/mod.ts";
 import {
   type EndpointSearch,
   hashAddress,
-  listServiceNames,
   matchesFilter,
   searchEndpoints,
   type Service,
@@ -23,7 +22,7 @@ import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { toDuration } from "../rpc/encoding/time.ts";
 import { heartbeatHandler } from "./heartbeat.ts";
-import { lastHeartbeats } from "./last_heartbeats.ts";
+import { askLeader, lastHeartbeats } from "./last_heartbeats.ts";
 import { parseServiceSpec } from "./registration.ts";
 import {
   parseDeregister,
@@ -32,7 +31,7 @@ import {
   parseServiceNamesQuery,
   parseServicePage,
 } from "./requests.ts";
-import { toServiceName } from "./responses.ts";
+import { readServiceNames } from "./service_names.ts";
 import { encodeEndpoints, encodeServices } from "./service_writer.ts";
 import { Siblings } from "./siblings.ts";
 import { watchHandler } from "./watch.ts";
@@ -118,7 +117,10 @@ function addQueries(
     );
     const services = limit === 0 ? found : found.slice(0, limit);
     const next = services.length < found.length ? services.at(-1)?.serviceId ?? "" : "";
-    const heartbeatTimes = await lastHeartbeats(plane, services, timers, call);
+    const heartbeatTimes = request.with_heartbeats
+      ? await askLeader(plane, services, timers, call)
+      : await lastHeartbeats(plane, services, timers, call);
+    const { groups } = plane.localState;
     return await encodeChunked(
       timers,
       call,
@@ -126,15 +128,21 @@ function addQueries(
       services,
       (slice, from) =>
         encodeServices(
-          slice.map((service, i) => ({ service, lastHeartbeat: heartbeatTimes[from + i] })),
+          slice.map((service, i) => ({
+            service,
+            lastHeartbeat: heartbeatTimes[from + i],
+            groupIds: groups.groupIdsOf(service.serviceId),
+          })),
         ),
     );
   });
 
   methods.unary(ListServiceNames, async (request, call): Promise<ListServiceNamesResponse> => {
     const query = parseServiceNamesQuery(request);
-    const page = await plane.read((state) => listServiceNames(state, query), call.readOptions());
-    return { names: page.names.map(toServiceName), next: page.next };
+    return await plane.read(
+      (state) => readServiceNames(state, query, request.only_unhealthy),
+      call.readOptions(),
+    );
   });
 
   methods.unaryChunked(GetServiceEndpoints, async (request, call) => {

@@ -29,6 +29,7 @@ Deno.test("a registered service is listed with all its fields", () =>
       registered_at: { seconds: "1700000000", nanos: 0 },
       last_heartbeat: null,
       assigned_partitions: [],
+      joined_groups: [],
     }]);
   }));
 

@@ -48,6 +48,8 @@ export type ListedService = {
   readonly service: Service;
   /** Wall-clock time; undefined if unknown. */
   readonly lastHeartbeat: Millis | undefined;
+  /** The consumer groups that it has joined. */
+  readonly groupIds?: readonly string[];
 };
 
 /** Encodes a `registry.ListServicesResponse` that has only `services`. */
@@ -94,7 +96,8 @@ export function encodeServiceEvent(
 }
 
 /** `registry.RegisteredService`. */
-function writeService(writer: ProtobufWriter, { service, lastHeartbeat }: ListedService): void {
+function writeService(writer: ProtobufWriter, listed: ListedService): void {
+  const { service, lastHeartbeat, groupIds = [] } = listed;
   writer.message(1, () => writeIdentity(writer, service));
   writer.message(2, () => writeEndpoint(writer, service));
   writer.message(3, () => {
@@ -109,6 +112,7 @@ function writeService(writer: ProtobufWriter, { service, lastHeartbeat }: Listed
   writer.message(5, () => writeTimestamp(writer, service.registeredAt));
   if (lastHeartbeat !== undefined) writer.message(6, () => writeTimestamp(writer, lastHeartbeat));
   writer.numbers(7, allOwnedPartitions(service));
+  writer.strings(50, groupIds);
 }
 
 function writeEndpoint(writer: ProtobufWriter, { endpoint }: Service): void {
@@ -128,9 +132,10 @@ function writeIdentity(writer: ProtobufWriter, service: Service): void {
 
 /** The effective health, which may differ from what the service reported. */
 function writeHealth(writer: ProtobufWriter, service: Service): void {
-  const { health, drain } = service;
+  const { health, drain, leaseExpired } = service;
+  const message = leaseExpired ? "no heartbeat: the lease has expired" : health.message;
   writer.number(1, HEALTH_STATUS_NUMBERS[effectiveHealth(service)]);
-  writer.string(2, drain === undefined ? health.message : `draining: ${drain.reason}`);
+  writer.string(2, drain === undefined ? message : `draining: ${drain.reason}`);
   for (const [key, { name, status, message }] of health.components) {
     writer.message(3, () => {
       writer.string(1, key);

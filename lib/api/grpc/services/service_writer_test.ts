@@ -48,12 +48,17 @@ function expectedService({ service, lastHeartbeat }: ListedService) {
     },
     health: {
       status: status(effectiveHealth(service)),
-      message: drain === undefined ? health.message : `draining: ${drain.reason}`,
+      message: drain !== undefined
+        ? `draining: ${drain.reason}`
+        : service.leaseExpired
+        ? "no heartbeat: the lease has expired"
+        : health.message,
       components: Object.fromEntries(components),
     },
     registered_at: time(service.registeredAt),
     last_heartbeat: lastHeartbeat === undefined ? null : time(lastHeartbeat),
     assigned_partitions: [...allOwnedPartitions(service)],
+    joined_groups: [],
   };
 }
 

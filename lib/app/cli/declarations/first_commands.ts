@@ -45,15 +45,16 @@ export const FIRST_COMMANDS: readonly CliCommand[] = [
   {
     name: "apply",
     summary: "Create or update pipelines and jobs from manifests",
-    description: "Nothing is applied if any manifest has an error. Pipelines that are not in the " +
-      "manifests are not changed. If another client changes a pipeline at the same time, its " +
-      "change is not overwritten.",
+    description: "Nothing is applied if any manifest has an error or is refused in a check. " +
+      "Pipelines that are not in the manifests are not changed. If another client changes a " +
+      "pipeline at the same time, its change is not overwritten.",
     arguments: [],
-    flags: ["file", "dry-run", "output", "server"],
+    flags: ["file", "dry-run", "if-version", "output", "server"],
     requiredFlags: ["file"],
     examples: [
       ["Apply all manifests in a directory and its subdirectories", "apply -f pipelines/"],
       ["Show the changes without applying them", "apply -f pipelines/ --dry-run"],
+      ["Undo no change since version 3", "apply -f orders.yaml --if-version orders=3"],
       [
         "Apply two files, using any of three nodes",
         "apply -f orders.yaml -f sinks.yaml --server a:50051,b:50051,c:50051",

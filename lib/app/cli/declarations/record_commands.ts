@@ -12,15 +12,17 @@ export const RECORD_COMMANDS: readonly CliCommand[] = [
   reset   continue after another record: all partitions go back, one can also go forward
   delete  forget offsets and watermarks of a source that does not exist any more
 
-A source resumes after the new offset when it starts again; built-in sources do so at once. Going forward skips records.`,
+A source resumes after the new offset when it starts again; built-in sources do so at once. Going forward skips records. Most built-in sources, such as file, can only be reset to 0.`,
     arguments: [
       { name: "ACTION", isRequired: true, choices: ["reset", "delete"] },
       { name: "SOURCE", isRequired: true },
     ],
-    flags: ["to", "partition", "output", "server"],
+    flags: ["to", "partition", "if-offset", "group", "output", "server"],
+    flagHelp: { group: "Reset the offsets of this consumer group, which must have no members" },
     examples: [
       ["Process all records of a source again", "offsets reset shop --to 0"],
       ["Skip the records of a partition up to 5000", "offsets reset shop --to 5000 --partition 3"],
+      ["Let a consumer group start again", "offsets reset shop --to 0 --group billing"],
       ["Forget a source", "offsets delete shop"],
     ],
     load: () => import("../commands/records/offsets.ts"),

@@ -19,9 +19,9 @@ export async function readGroupOffsets(
 /** Adds a second table to `text`, unless there are no offsets. */
 export function withGroupOffsets(text: string, offsets: readonly GroupOffset[]): string {
   if (offsets.length === 0) return text;
-  const rows = offsets.map(({ group_id, source_id, partition, offset, members }) =>
-    [group_id, source_id, partition, offset, members].map(String)
+  const rows = offsets.map(({ group_id, source_id, partition, offset, lag, members }) =>
+    [group_id, source_id, partition, offset, lag ?? "", members].map(String)
   );
-  const table = formatTable(["GROUP", "SOURCE", "PARTITION", "OFFSET", "MEMBERS"], rows, "");
+  const table = formatTable(["GROUP", "SOURCE", "PARTITION", "OFFSET", "LAG", "MEMBERS"], rows, "");
   return text === "" ? table : `${text}\n\n${table}`;
 }

@@ -17,7 +17,7 @@ export const SERVICE_COLUMNS: readonly string[] = [
 ];
 
 export function serviceRow(
-  { identity, endpoint, health, assigned_partitions }: RegisteredService__Output,
+  { identity, endpoint, health, assigned_partitions, joined_groups }: RegisteredService__Output,
 ): string[] {
   return [
     identity?.service_id ?? "",
@@ -25,7 +25,7 @@ export function serviceRow(
     formatEnum(identity?.service_type ?? "", "SERVICE_TYPE_"),
     formatEndpoint(endpoint),
     formatEnum(health?.status ?? "", "HEALTH_STATUS_"),
-    identity?.group_id ?? "",
+    [...new Set([identity?.group_id, ...joined_groups])].filter(Boolean).join(","),
     formatPartitions(assigned_partitions),
   ];
 }

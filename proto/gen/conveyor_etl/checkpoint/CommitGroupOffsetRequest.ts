@@ -25,6 +25,11 @@ export interface CommitGroupOffsetRequest {
    */
   "service_id"?: string;
   "generation"?: number | string | Long;
+  /**
+   * As in CommitOffsetRequest. 0 if the group has not committed in the partition.
+   */
+  "expected_offset"?: number | string | Long;
+  "_expected_offset"?: "expected_offset";
 }
 
 export interface CommitGroupOffsetRequest__Output {
@@ -46,4 +51,9 @@ export interface CommitGroupOffsetRequest__Output {
    */
   "service_id": string;
   "generation": string;
+  /**
+   * As in CommitOffsetRequest. 0 if the group has not committed in the partition.
+   */
+  "expected_offset"?: string;
+  "_expected_offset"?: "expected_offset";
 }

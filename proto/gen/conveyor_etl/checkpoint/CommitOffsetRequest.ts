@@ -16,9 +16,14 @@ export interface CommitOffsetRequest {
   "offset"?: number | string | Long;
   "timestamp"?: _google_protobuf_Timestamp | null;
   /**
-   * Allow a lower offset.
+   * Allow a lower offset. Fails for a built-in source that cannot continue after it.
    */
   "reset"?: boolean;
+  /**
+   * With `reset`: fails with ABORTED if the committed offset is another one. Since 0.9.0.
+   */
+  "expected_offset"?: number | string | Long;
+  "_expected_offset"?: "expected_offset";
 }
 
 export interface CommitOffsetRequest__Output {
@@ -31,7 +36,12 @@ export interface CommitOffsetRequest__Output {
   "offset": string;
   "timestamp": _google_protobuf_Timestamp__Output | null;
   /**
-   * Allow a lower offset.
+   * Allow a lower offset. Fails for a built-in source that cannot continue after it.
    */
   "reset": boolean;
+  /**
+   * With `reset`: fails with ABORTED if the committed offset is another one. Since 0.9.0.
+   */
+  "expected_offset"?: string;
+  "_expected_offset"?: "expected_offset";
 }

@@ -16,7 +16,7 @@ import type { Long } from "@grpc/proto-loader";
 export interface GetOffsetResponse {
   "offsets"?: { [key: number]: number | string | Long };
   /**
-   * Time of the commit.
+   * `timestamp` of the commit, if a client has given one.
    */
   "timestamps"?: { [key: number]: _google_protobuf_Timestamp };
   /**
@@ -31,7 +31,7 @@ export interface GetOffsetResponse {
 export interface GetOffsetResponse__Output {
   "offsets": { [key: number]: string };
   /**
-   * Time of the commit.
+   * `timestamp` of the commit, if a client has given one.
    */
   "timestamps": { [key: number]: _google_protobuf_Timestamp__Output };
   /**

@@ -15,6 +15,10 @@ export interface GroupOffsets {
    * Number of current members.
    */
   "members"?: number;
+  /**
+   * The sources' own offsets, also in the partitions in which the group has not committed.
+   */
+  "latest_offsets"?: { [key: string]: _conveyor_etl_checkpoint_PartitionOffsets };
 }
 
 export interface GroupOffsets__Output {
@@ -27,4 +31,8 @@ export interface GroupOffsets__Output {
    * Number of current members.
    */
   "members": number;
+  /**
+   * The sources' own offsets, also in the partitions in which the group has not committed.
+   */
+  "latest_offsets": { [key: string]: _conveyor_etl_checkpoint_PartitionOffsets__Output };
 }

@@ -13,6 +13,10 @@ export interface ListServiceNamesRequest {
    * `next` of the previous response.
    */
   "after"?: string;
+  /**
+   * Only names with an instance that is not healthy.
+   */
+  "only_unhealthy"?: boolean;
 }
 
 export interface ListServiceNamesRequest__Output {
@@ -28,4 +32,8 @@ export interface ListServiceNamesRequest__Output {
    * `next` of the previous response.
    */
   "after": string;
+  /**
+   * Only names with an instance that is not healthy.
+   */
+  "only_unhealthy": boolean;
 }

@@ -14,6 +14,14 @@ export interface ListServiceNamesResponse {
    * Pass it as `after` to get the next page. Empty on the last page.
    */
   "next"?: string;
+  /**
+   * All instances of the cluster, whatever the request selects.
+   */
+  "total_instances"?: number;
+  /**
+   * Those of them that are not healthy.
+   */
+  "unhealthy_instances"?: number;
 }
 
 /**
@@ -25,4 +33,12 @@ export interface ListServiceNamesResponse__Output {
    * Pass it as `after` to get the next page. Empty on the last page.
    */
   "next": string;
+  /**
+   * All instances of the cluster, whatever the request selects.
+   */
+  "total_instances": number;
+  /**
+   * Those of them that are not healthy.
+   */
+  "unhealthy_instances": number;
 }

@@ -27,6 +27,10 @@ export interface ListServicesRequest {
    * `next` of the previous response.
    */
   "after"?: string;
+  /**
+   * Ask the leader for `last_heartbeat` also in a stale read, if it answers within a second.
+   */
+  "with_heartbeats"?: boolean;
 }
 
 /**
@@ -51,4 +55,8 @@ export interface ListServicesRequest__Output {
    * `next` of the previous response.
    */
   "after": string;
+  /**
+   * Ask the leader for `last_heartbeat` also in a stale read, if it answers within a second.
+   */
+  "with_heartbeats": boolean;
 }

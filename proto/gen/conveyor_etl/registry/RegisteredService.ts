@@ -33,6 +33,10 @@ export interface RegisteredService {
    */
   "last_heartbeat"?: _google_protobuf_Timestamp | null;
   "assigned_partitions"?: (number)[];
+  /**
+   * The consumer groups that it has joined. Not set in watch events.
+   */
+  "joined_groups"?: (string)[];
 }
 
 export interface RegisteredService__Output {
@@ -47,4 +51,8 @@ export interface RegisteredService__Output {
    */
   "last_heartbeat": _google_protobuf_Timestamp__Output | null;
   "assigned_partitions": (number)[];
+  /**
+   * The consumer groups that it has joined. Not set in watch events.
+   */
+  "joined_groups": (string)[];
 }

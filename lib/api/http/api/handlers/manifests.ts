@@ -1,58 +1,71 @@
 import { ConveyorError } from "../../../../base/mod.ts";
-import { applyJob } from "../../../operations/apply_job.ts";
+import { loadProtos } from "../../../grpc/rpc/protos.ts";
+import { tagOf } from "../../../operations/apply_guard.ts";
 import {
-  type AppliedPipeline,
-  type ApplyOptions,
-  applyPipeline,
-} from "../../../operations/apply_pipeline.ts";
+  applyManifests,
+  type ApplyResult,
+  formatResult,
+} from "../../../operations/apply_manifests.ts";
+import { formatJobManifest, formatManifest } from "../../../operations/format_manifest.ts";
 import { loadPipelines } from "../../../operations/load_pipelines.ts";
+import { required } from "../../../table/mod.ts";
 import type { Output, PipelineChange } from "../contract.ts";
-import type { ApiCaller, Handlers } from "../handler.ts";
+import type { ApiCaller, Handlers, Parameters } from "../handler.ts";
 
 export const MANIFEST_HANDLERS = {
-  "POST /api/manifests/validate": ({ manifest }, { grpc }) =>
-    applyManifest(grpc, manifest, () => ({ isDryRun: true })),
-  "POST /api/manifests/apply": ({ manifest, versions = {} }, { grpc }) =>
-    applyManifest(grpc, manifest, (id) => {
-      return { isDryRun: false, expectedVersion: versions[id]?.toString() };
-    }),
+  "GET /api/pipelines/{id}/manifest": async ({ id: pipeline_id }, { grpc }) => {
+    const { config, status } = await grpc.call(loadProtos().admin.GetPipeline, { pipeline_id });
+    if (config === null) {
+      throw new ConveyorError("not_found", `pipeline ${JSON.stringify(pipeline_id)} not found`);
+    }
+    const version = Number(required(status).version);
+    return { manifest: formatManifest(config) ?? null, version, tag: tagOf(version, config) };
+  },
+  "GET /api/jobs/{id}/manifest": async ({ id: job_id }, { grpc }) => {
+    const { config, status } = await grpc.call(loadProtos().jobs.GetJob, { job_id });
+    const { version } = required(status);
+    const manifest = formatJobManifest(required(config)) ?? null;
+    return { manifest, version, tag: tagOf(version, config) };
+  },
+  "POST /api/manifests/validate": (input, { grpc }) => applyText(grpc, input, true),
+  "POST /api/manifests/apply": (input, { grpc }) => applyText(grpc, input, false),
 } satisfies Partial<Handlers>;
 
-/** Pipelines and jobs fail independently; with an error in a manifest, none is applied. */
-async function applyManifest(
+async function applyText(
   grpc: ApiCaller,
-  content: string,
-  optionsOf: (pipelineId: string) => ApplyOptions,
+  { manifest: content, versions = {} }: Parameters<"POST /api/manifests/apply">,
+  isDryRun: boolean,
 ): Promise<Output<"POST /api/manifests/apply">> {
   const { pipelines, jobs, errors } = await loadPipelines([{ name: "manifest", content }]);
   const located = (findings: typeof errors) =>
     findings.map(({ line, path, message }) => ({ line, path, message }));
   const warnings = located([...pipelines, ...jobs].flatMap(({ warnings }) => warnings));
-  if (errors.length > 0) return { errors: located(errors), warnings, pipelines: [] };
-  const changes: PipelineChange[] = [];
-  for (const pipeline of pipelines) {
-    const { id } = pipeline.spec;
-    changes.push(await toChange(id, applyPipeline(grpc, pipeline, optionsOf(id))));
+  if (errors.length > 0) {
+    const message = errors.map(({ line, message }) => `line ${line}: ${message}`).join("\n");
+    return { errors: located(errors), warnings, pipelines: [], message };
   }
-  for (const job of jobs) {
-    const { id } = job.spec;
-    const applying = applyJob(grpc, job, { ...optionsOf(id), siblings: jobs });
-    changes.push({ ...await toChange(id, applying), is_job: true });
-  }
-  return { errors: [], warnings, pipelines: changes };
+  const results = await applyManifests(grpc, { pipelines, jobs }, {
+    isDryRun,
+    versions: new Map(Object.entries(versions).map(([id, version]) => [id, String(version)])),
+    describeFailure: (error) => {
+      if (error instanceof ConveyorError) return error.message;
+      throw error;
+    },
+  });
+  const message = results.map((result) => formatResult(result, isDryRun)).join("\n");
+  return { errors: [], warnings, pipelines: results.map(toChange), message };
 }
 
-async function toChange(
-  pipeline_id: string,
-  applying: Promise<AppliedPipeline>,
-): Promise<PipelineChange> {
-  try {
-    const { action, version, edits, effects } = await applying;
-    const result = { pipeline_id, action, version: Number(version) };
-    return { ...result, edits: [...edits], effects: [...effects], error: "" };
-  } catch (error) {
-    if (!(error instanceof ConveyorError)) throw error;
-    const nothing = { edits: [], effects: [] };
-    return { pipeline_id, action: "failed", version: 0, ...nothing, error: error.message };
-  }
+function toChange(result: ApplyResult): PipelineChange {
+  const { kind, id, action, version, tag, edits, effects, error } = result;
+  return {
+    pipeline_id: id,
+    ...(kind === "job" && { is_job: true as const }),
+    action,
+    version: Number(version),
+    tag,
+    edits: [...edits],
+    effects: [...effects],
+    error,
+  };
 }

@@ -4,8 +4,8 @@ import { CLUSTER_HANDLERS } from "./cluster.ts";
 import { CUTOVER_HANDLERS } from "./cutover.ts";
 import { DEAD_LETTER_HANDLERS } from "./dead_letters.ts";
 import { DISCOVERY_HANDLERS } from "./discovery.ts";
+import { GROUP_HANDLERS } from "./groups.ts";
 import { HISTORY_HANDLERS } from "./history.ts";
-import { JOB_HANDLERS } from "./jobs.ts";
 import { MANIFEST_HANDLERS } from "./manifests.ts";
 import { OFFSET_HANDLERS } from "./offsets.ts";
 import { PIPELINE_HANDLERS } from "./pipelines.ts";
@@ -23,12 +23,12 @@ export const HANDLERS: Handlers = {
   ...CLUSTER_HANDLERS,
   ...PIPELINE_HANDLERS,
   ...HISTORY_HANDLERS,
-  ...JOB_HANDLERS,
   ...MANIFEST_HANDLERS,
   ...TRIAL_HANDLERS,
   ...CUTOVER_HANDLERS,
   ...DEAD_LETTER_HANDLERS,
   ...SERVICE_HANDLERS,
+  ...GROUP_HANDLERS,
   ...DISCOVERY_HANDLERS,
   ...OFFSET_HANDLERS,
 };

@@ -1,10 +1,12 @@
 import { mapConcurrently } from "../../../../base/concurrency.ts";
-import { CLI_LIMITS } from "../../../../base/mod.ts";
+import { CLI_LIMITS, ConveyorError, invalidArgument } from "../../../../base/mod.ts";
 import { loadProtos } from "../../../grpc/rpc/protos.ts";
-import { resetOffsets } from "../../../operations/mod.ts";
-import type { PartitionOffset } from "../contract.ts";
+import { formatReset, resetOffsets } from "../../../operations/mod.ts";
+import type { Output, PartitionOffset } from "../contract.ts";
 import { toTime } from "../convert.ts";
-import type { ApiCaller, Handlers } from "../handler.ts";
+import type { ApiCaller, ApiContext, Handlers, Parameters } from "../handler.ts";
+
+type Reset = "POST /api/offsets/{source_id}/reset";
 
 export const OFFSET_HANDLERS = {
   "GET /api/offsets": async ({ source_id, name = "", limit, after = "" }, { grpc }) => {
@@ -19,18 +21,8 @@ export const OFFSET_HANDLERS = {
     );
     return { offsets: offsets.flat(), next: next || null };
   },
-  "POST /api/offsets/{source_id}/reset": async ({ source_id, to, partition }, { grpc }) => {
-    const resets = await resetOffsets(grpc, source_id, BigInt(to), partition);
-    return {
-      source_id,
-      partitions: resets.map((one) => ({
-        partition: one.partition,
-        from: one.from,
-        to: one.to,
-        error: "error" in one ? one.error.message : "",
-      })),
-    };
-  },
+  "POST /api/offsets/{source_id}/reset": reset,
+  "POST /api/group-offsets/{group_id}/reset": reset,
   "DELETE /api/offsets/{source_id}": async ({ source_id, partition }, { grpc }) => {
     const { deleted } = await grpc.call(loadProtos().checkpoint.DeleteOffsets, {
       source_id,
@@ -39,6 +31,26 @@ export const OFFSET_HANDLERS = {
     return { source_id, deleted_partitions: deleted };
   },
 } satisfies Partial<Handlers>;
+
+async function reset(
+  { from, to, ...place }: Parameters<Reset> & { readonly group_id?: string },
+  { grpc }: ApiContext,
+): Promise<Output<Reset>> {
+  if (from !== undefined && place.partition === undefined) {
+    throw invalidArgument([{ path: "from", message: "requires partition" }]);
+  }
+  const expected = from === undefined ? undefined : BigInt(from);
+  const request = { ...place, to: BigInt(to), expected };
+  const resets = await resetOffsets(grpc, request);
+  const partitions = resets.map((one) => {
+    const error = "error" in one ? one.error : undefined;
+    const isStale = error instanceof ConveyorError && error.code === "aborted";
+    if (isStale && from !== undefined) throw error;
+    return { ...one, error: error?.message ?? "" };
+  });
+  const message = resets.map((one) => formatReset(request, one)).join("\n");
+  return { source_id: place.source_id, partitions, message };
+}
 
 async function offsetsOf(grpc: ApiCaller, source_id: string): Promise<PartitionOffset[]> {
   const { GetSourceOffset } = loadProtos().checkpoint;

@@ -2,7 +2,6 @@ import type { PipelineSummary__Output } from "../../../../../proto/gen/conveyor_
 import { API_LIMITS, ConveyorError, toProblemJson } from "../../../../base/mod.ts";
 import { fromWireProblem } from "../../../grpc/rpc/encoding/problem.ts";
 import { loadProtos } from "../../../grpc/rpc/protos.ts";
-import { formatManifest } from "../../../operations/format_manifest.ts";
 import type { PipelineSummary } from "../contract.ts";
 import { toRecord, toSearchCounts, toTime } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
@@ -36,11 +35,6 @@ export const PIPELINE_HANDLERS = {
     // A node can be late for one of the two calls.
     const unreachable = new Set([...pipeline.unreachable_nodes, ...unreachable_nodes.map(Number)]);
     return { ...pipeline, unreachable_nodes: [...unreachable] };
-  },
-  "GET /api/pipelines/{id}/manifest": async ({ id: pipeline_id }, { grpc }) => {
-    const { config } = await grpc.call(loadProtos().admin.GetPipeline, { pipeline_id });
-    if (config === null) throw notFound(pipeline_id);
-    return { manifest: formatManifest(config) ?? null };
   },
   "GET /api/pipelines/{id}/waiting": async (
     { id: pipeline_id, limit = 0, where = "" },

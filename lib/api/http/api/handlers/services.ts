@@ -1,26 +1,27 @@
-import type { GroupInfo__Output } from "../../../../../proto/gen/conveyor_etl/registry/GroupInfo.ts";
 import type { RegisteredService__Output } from "../../../../../proto/gen/conveyor_etl/registry/RegisteredService.ts";
 import type { SidecarInfo__Output } from "../../../../../proto/gen/conveyor_etl/sidecar/SidecarInfo.ts";
 import { API_LIMITS } from "../../../../base/mod.ts";
 import { loadProtos } from "../../../grpc/rpc/protos.ts";
-import type { Group, ServiceInstance, Sidecar } from "../contract.ts";
+import type { ServiceInstance, Sidecar } from "../contract.ts";
 import { toAddress, toEnum, toTime } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
-import { GroupLags } from "./group_lags.ts";
 
 const { pageSize } = API_LIMITS;
 
 export const SERVICE_HANDLERS = {
-  "GET /api/services": async ({ search = "", limit = pageSize, after = "" }, { grpc }) => {
+  "GET /api/services": async (input, { grpc }) => {
+    const { search = "", limit = pageSize, after = "", health } = input;
     const { ListServiceNames } = loadProtos().registry;
-    const { names, next } = await grpc.call(ListServiceNames, { search, limit, after });
+    const request = { search, limit, after, only_unhealthy: health !== undefined };
+    const { names, next, ...counts } = await grpc.call(ListServiceNames, request);
     return {
       services: names.map((one) => ({ ...one, type: toEnum(one.type, "SERVICE_TYPE_") })),
       next: next || null,
+      ...counts,
     };
   },
   "GET /api/services/{name}": async ({ name, limit = pageSize, after = "" }, { grpc }) => {
-    const request = { name, limit, after, include_unhealthy: true };
+    const request = { name, limit, after, include_unhealthy: true, with_heartbeats: true };
     const { services, next } = await grpc.call(loadProtos().registry.ListServices, request);
     return { instances: services.map(toInstance), next: next || null };
   },
@@ -29,22 +30,13 @@ export const SERVICE_HANDLERS = {
     const { sidecars, next } = await grpc.call(ListSidecars, { limit, after });
     return { sidecars: sidecars.map(toSidecar), next: next || null };
   },
-  "GET /api/groups": async ({ limit = pageSize, after = "" }, { grpc }) => {
-    const { groups, next } = await grpc.call(loadProtos().registry.ListGroups, { limit, after });
-    const lags = new GroupLags(grpc);
-    return {
-      groups: await Promise.all(groups.map(async (group) => {
-        return toGroup(group, await lags.of(group.group_id));
-      })),
-      next: next || null,
-    };
-  },
 } satisfies Partial<Handlers>;
 
-function toInstance(
-  { identity, endpoint, metadata, health, assigned_partitions, last_heartbeat }:
-    RegisteredService__Output,
-): ServiceInstance {
+function toInstance(service: RegisteredService__Output): ServiceInstance {
+  const { identity, endpoint, metadata, health, assigned_partitions, last_heartbeat } = service;
+  const failing = Object.entries(health?.components ?? {})
+    .filter(([, { status }]) => status !== "HEALTH_STATUS_HEALTHY")
+    .map(([name, { message }]) => message === "" ? name : `${name}: ${message}`);
   return {
     id: identity?.service_id ?? "",
     name: identity?.name ?? "",
@@ -52,7 +44,9 @@ function toInstance(
     version: identity?.version ?? "",
     endpoint: toAddress(endpoint),
     health: toEnum(health?.status ?? "unspecified", "HEALTH_STATUS_"),
+    health_reason: [health?.message, ...failing].filter(Boolean).join("; "),
     group_id: identity?.group_id ?? "",
+    joined_groups: service.joined_groups,
     partitions: assigned_partitions,
     labels: metadata?.labels ?? {},
     last_heartbeat: toTime(last_heartbeat),
@@ -77,24 +71,5 @@ function toSidecar(sidecar: SidecarInfo__Output): Sidecar {
         rejected,
       };
     }),
-  };
-}
-
-function toGroup(
-  { group_id: id, generation, partitions, members }: GroupInfo__Output,
-  lag: number | null,
-): Group {
-  return {
-    id,
-    generation: Number(generation),
-    partition_count: partitions,
-    lag,
-    members: members.map(({ service_id, partitions, releasing, target, leaving }) => ({
-      service_id,
-      partitions,
-      releasing,
-      waiting_for: target.filter((partition) => !partitions.includes(partition)),
-      is_leaving: leaving,
-    })),
   };
 }

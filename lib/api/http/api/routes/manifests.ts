@@ -21,7 +21,7 @@ export const MANIFEST_ROUTES = {
     summary: "Get a job as a manifest that can be edited and applied",
     roles: READERS,
     input: pipelineId,
-    output: manifests.storedManifest.extend({ version: z.int().describe("Of this manifest") }),
+    output: manifests.storedManifest,
   },
   "GET /api/manifests/schema": {
     summary: "Get the JSON Schema of manifests",
@@ -45,10 +45,7 @@ export const MANIFEST_ROUTES = {
   "POST /api/manifests/apply": {
     summary: "Create or update the pipelines and jobs of manifests",
     roles: admin.UpdatePipeline.roles,
-    input: manifests.manifest.extend({
-      versions: z.record(z.string(), z.int()).optional()
-        .describe("Fail for a pipeline or job that has another version by now; 0 for a new one"),
-    }),
+    input: manifests.guardedManifest,
     output: manifests.manifestResult,
     command: COMMANDS.applyManifest,
   },

@@ -1,8 +1,9 @@
 import * as z from "zod";
 import { PERMISSIONS } from "../../../table/mod.ts";
 import { COMMANDS } from "../commands.ts";
+import { resetCommand } from "../reset_command.ts";
 import type { Route } from "../route.ts";
-import { next, page } from "../schemas/common.ts";
+import { count, next, page } from "../schemas/common.ts";
 import * as services from "../schemas/services.ts";
 
 const { checkpoint, registry, sidecars } = PERMISSIONS;
@@ -11,8 +12,17 @@ export const SERVICE_ROUTES = {
   "GET /api/services": {
     summary: "List services by name",
     roles: registry.ListServiceNames.roles,
-    input: z.object({ search: z.string().optional().describe("Part of the name"), ...page }),
-    output: z.object({ services: z.array(services.serviceSummary), next }),
+    input: z.object({
+      search: z.string().optional().describe("Part of the name"),
+      health: z.literal("unhealthy").optional().describe("Only names with such an instance"),
+      ...page,
+    }),
+    output: z.object({
+      services: z.array(services.serviceSummary),
+      next,
+      total_instances: count.describe("Of the whole cluster"),
+      unhealthy_instances: count.describe("Of the whole cluster, with degraded ones"),
+    }),
     command: COMMANDS.listServices,
     isWatchable: true,
   },
@@ -41,7 +51,7 @@ export const SERVICE_ROUTES = {
   "GET /api/groups": {
     summary: "List consumer groups with their members and lag",
     roles: registry.ListGroups.roles,
-    input: z.object(page),
+    input: z.object({ id: z.string().optional().describe("Only this group"), ...page }),
     output: z.object({ groups: z.array(services.group), next }),
     command: COMMANDS.listGroups,
     isWatchable: true,
@@ -61,21 +71,22 @@ export const SERVICE_ROUTES = {
   "POST /api/offsets/{source_id}/reset": {
     summary: "Continue a source after another record",
     roles: checkpoint.CommitOffset.roles,
-    input: z.object({
-      source_id: z.string(),
-      to: z.string().regex(/^\d{1,20}$/),
-      partition: z.int().nonnegative().optional()
-        .describe("Without it, all partitions with a higher offset"),
-    }),
-    output: z.object({ source_id: z.string(), partitions: z.array(services.offsetReset) }),
-    command: COMMANDS.resetOffset,
+    input: services.resetRequest,
+    output: services.resetResult,
+    command: resetCommand,
+  },
+  "POST /api/group-offsets/{group_id}/reset": {
+    summary: "Continue a consumer group without members after another record",
+    roles: checkpoint.CommitGroupOffset.roles,
+    input: services.resetRequest.extend({ group_id: z.string() }),
+    output: services.resetResult,
   },
   "DELETE /api/offsets/{source_id}": {
     summary: "Forget offsets and watermarks of a source",
     roles: checkpoint.DeleteOffsets.roles,
     input: z.object({
       source_id: z.string(),
-      partition: z.coerce.number().int().nonnegative().optional(),
+      partition: services.partition.optional(),
     }),
     output: z.object({ source_id: z.string(), deleted_partitions: z.int() }),
     command: COMMANDS.deleteOffsets,

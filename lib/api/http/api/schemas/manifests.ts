@@ -2,6 +2,9 @@ import * as z from "zod";
 import { API_LIMITS } from "../../../../base/mod.ts";
 import { bytes, count } from "./common.ts";
 
+const tag = z.string().regex(/^\d+(-[0-9a-f]{8})?$/)
+  .describe("The version with a digest, which tells it from that of a deleted namesake");
+
 export const manifestError = z.object({
   line: count,
   path: z.string().describe("For example `spec.steps[1].filter`; empty for the whole document"),
@@ -12,8 +15,10 @@ export const manifestError = z.object({
 export const pipelineChange = z.object({
   pipeline_id: z.string(),
   is_job: z.literal(true).optional().describe("Set if `pipeline_id` is the id of a job"),
-  action: z.enum(["created", "updated", "unchanged", "failed"]),
+  action: z.enum(["created", "updated", "unchanged", "failed", "skipped"])
+    .describe("`skipped`: not applied, since another one has failed its check"),
   version: count.describe("Version that the change is based on; 0 for a new pipeline"),
+  tag,
   edits: z.array(z.string()).describe("One line per change, in the words of the manifest"),
   effects: z.array(z.object({ severity: z.enum(["note", "warning"]), message: z.string() }))
     .describe("What happens to waiting records, dead letters and offsets"),
@@ -24,14 +29,22 @@ export const manifestResult = z.object({
   errors: z.array(manifestError).describe("Nothing is applied if there are any"),
   warnings: z.array(manifestError).describe("Likely mistakes, which do not prevent applying"),
   pipelines: z.array(pipelineChange).describe("The pipelines, and then the jobs"),
+  message: z.string().describe("One line for each, as `apply` prints it; or else the errors"),
 });
 
 export const manifest = z.object({
   manifest: z.string().describe("YAML documents, as in a file for `apply -f`"),
 });
 
+export const guardedManifest = manifest.extend({
+  versions: z.record(z.string(), z.union([z.int(), tag])).optional()
+    .describe("Apply nothing if one of these has another version or tag by now; 0 for a new one"),
+});
+
 export const storedManifest = z.object({
   manifest: z.string().nullable().describe("YAML; null if no manifest can express it"),
+  version: count,
+  tag,
 });
 
 export const trial = manifest.extend({

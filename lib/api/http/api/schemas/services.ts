@@ -20,7 +20,9 @@ export const serviceInstance = z.object({
   version: z.string(),
   endpoint: z.string(),
   health: z.enum(["healthy", "degraded", "unhealthy", "unspecified"]),
-  group_id: z.string(),
+  health_reason: z.string(),
+  group_id: z.string().describe("For selectors"),
+  joined_groups: z.array(z.string()).describe("Consumer groups"),
   partitions: z.array(count),
   labels: z.record(z.string(), z.string()),
   last_heartbeat: time.nullable(),
@@ -73,9 +75,24 @@ export const partitionOffset = z.object({
   source_id: z.string(),
   partition: count,
   offset,
-  committed_at: time.nullable(),
+  committed_at: time.nullable().describe("Only if a client has committed it with a time"),
   node_id: count.nullable().describe("Owner of the partition"),
   held_by: z.array(count).describe("Previous owners that may still hold records"),
+});
+
+const uint64 = offset.refine(
+  (text) => !/^\d+$/.test(text) || BigInt(text) < 2n ** 64n,
+  `must be at most ${2n ** 64n - 1n}`,
+);
+
+export const partition = z.coerce.number().int().min(0).max(2 ** 32 - 1);
+
+export const resetRequest = z.object({
+  source_id: z.string(),
+  to: uint64,
+  partition: z.int().min(0).max(2 ** 32 - 1).optional()
+    .describe("Without it, all partitions with a higher offset"),
+  from: uint64.optional().describe("Fail if `partition` has another offset by now"),
 });
 
 export const offsetReset = z.object({
@@ -83,4 +100,10 @@ export const offsetReset = z.object({
   from: offset,
   to: offset,
   error: z.string().describe("Empty if it was reset"),
+});
+
+export const resetResult = z.object({
+  source_id: z.string(),
+  partitions: z.array(offsetReset),
+  message: z.string().describe("One line for each partition"),
 });

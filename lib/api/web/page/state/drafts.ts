@@ -14,3 +14,8 @@ export function setDraft(name: string, text?: string): void {
   const { [name]: _, ...others } = drafts.value;
   drafts.value = text === undefined ? others : { ...others, [name]: text };
 }
+
+// Drafts are only in memory, since they can have secrets and payloads.
+addEventListener("beforeunload", (event) => {
+  if (hasDrafts.value) event.preventDefault();
+});

@@ -64,9 +64,11 @@ Deno.test("apply does not overwrite a concurrent change and applies the other pi
     await Deno.writeTextFile(`${dir}/pipelines/other.yml`, other);
     const clean = `${dir}/pipelines/clean.yml`;
     await Deno.writeTextFile(clean, (await Deno.readTextFile(clean)).replace("billing", "sales"));
+    let updateCount = 0;
     server.beforeCall = (method) => {
       const stored = server.pipelines.get("clean");
-      if (method === "UpdatePipeline" && stored) stored.version += 1;
+      // The first one is the check.
+      if (method === "UpdatePipeline" && ++updateCount > 1 && stored) stored.version += 1;
     };
     const { code, out } = await runOnServer("apply", "-f", dir);
     assert.equal(code, 1);
@@ -75,6 +77,25 @@ Deno.test("apply does not overwrite a concurrent change and applies the other pi
       /^pipeline clean failed: changed by another client; .*ABORTED: version is 2\)\npipeline other created\n$/,
     );
     assert.equal(server.pipelines.get("clean")?.config.metadata["team"], "billing");
+  }));
+
+Deno.test("apply changes nothing if one pipeline has another version than expected", () =>
+  withPipeline(async ({ server, runOnServer, dir }) => {
+    const other = MANIFESTS["pipelines/clean.yml"]?.replace("name: clean", "name: a") ?? "";
+    await Deno.writeTextFile(`${dir}/pipelines/a.yml`, other);
+    const apply = (version: string) => runOnServer("apply", "-f", dir, "--if-version", version);
+    assert.deepEqual(await apply("clean=0"), {
+      code: 1,
+      out: "pipeline a not applied, since another one has failed\npipeline clean failed: " +
+        "it was expected to be new, but exists with version 1; nothing was changed\n",
+      err: "",
+    });
+    assert.match((await apply("clean=1-00000000")).out, /was deleted and created again/);
+    assert.match((await apply("a=4")).out, /version 4 was expected, but it was deleted;/);
+    assert.match((await apply("claen=1")).err, /have no pipeline or job "claen"/);
+    assert.match((await apply("1")).err, /must be NAME=VERSION/);
+    assert.deepEqual([...server.pipelines.keys()], ["clean"]);
+    assert.equal((await apply("clean=1")).out, "pipeline a created\npipeline clean unchanged\n");
   }));
 
 Deno.test("apply enables a disabled pipeline only if the manifest says so", () =>

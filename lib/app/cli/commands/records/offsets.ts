@@ -1,15 +1,15 @@
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { type OffsetReset, resetOffsets } from "../../../../api/operations/mod.ts";
+import { formatReset, resetOffsets } from "../../../../api/operations/mod.ts";
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import { formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printResult } from "../../output/output.ts";
-import { formatTable } from "../../output/table.ts";
 
 const MAX_OFFSET = 2n ** 64n - 1n;
 const MAX_PARTITION = 2n ** 32n - 1n;
+const RESET_FLAGS = ["to", "group", "if-offset"] as const;
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const [action] = invocation.args;
@@ -17,36 +17,32 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
 }
 
 async function reset(invocation: Invocation, io: Io): Promise<number> {
-  const { args: [, source_id = ""], servers } = invocation;
+  const { args: [, source_id = ""], servers, flagValues } = invocation;
   if (invocation.to === undefined) {
     throw new UsageError("--to: is required by offsets reset, for example --to 0");
   }
   const to = parseNumber("to", invocation.to, MAX_OFFSET);
   const partition = parsePartition(invocation);
-  const results = await withClient(
-    servers,
-    io,
-    (client) => resetOffsets(client, source_id, to, partition),
-  );
+  const seen = flagValues.get("if-offset")?.at(-1);
+  if (seen !== undefined && partition === undefined) {
+    throw new UsageError("--if-offset: requires --partition");
+  }
+  const expected = seen === undefined ? undefined : parseNumber("if-offset", seen, MAX_OFFSET);
+  const request = { source_id, group_id: flagValues.get("group")?.at(-1), to, partition, expected };
+  const results = await withClient(servers, io, (client) => resetOffsets(client, request));
   const failed = results.filter((one) => "error" in one);
   const done = results.filter((one) => !("error" in one));
-  printResult(io, invocation, { source_id, partitions: done }, () => formatResets(source_id, done));
-  for (const { partition, error } of failed) {
-    io.err(`partition ${partition} was not reset: ${error.message}\n`);
-  }
+  const text = (): string =>
+    done.map((one) => formatReset(request, one)).join("\n") || "no offset was changed";
+  printResult(io, invocation, { source_id, partitions: done }, text);
+  for (const one of failed) io.err(`${formatReset(request, one)}\n`);
   return failed.length === 0 ? EXIT.ok : EXIT.failure;
-}
-
-function formatResets(source: string, resets: readonly OffsetReset[]): string {
-  if (resets.length === 0) return "no offset was changed";
-  const rows = resets.map(({ partition, from, to }) => [source, String(partition), from, to]);
-  const table = formatTable(["SOURCE", "PARTITION", "FROM", "TO"], rows, "");
-  return `${table}\n\na source resumes after the new offset when it starts again; built-in sources do so now`;
 }
 
 async function remove(invocation: Invocation, io: Io): Promise<number> {
   const { args: [, source_id = ""], servers } = invocation;
-  if (invocation.to !== undefined) throw new UsageError("--to: not supported by offsets delete");
+  const flag = RESET_FLAGS.find((name) => invocation.flagValues.has(name));
+  if (flag !== undefined) throw new UsageError(`--${flag}: not supported by offsets delete`);
   const partition = parsePartition(invocation);
   const { DeleteOffsets } = loadProtos().checkpoint;
   const { deleted } = await withClient(servers, io, (client) =>

@@ -9,11 +9,8 @@ Deno.test("offsets reset moves all partitions back, and none forward", () =>
     assert.equal(code, 0);
     assert.equal(
       out,
-      `SOURCE   PARTITION   FROM                   TO
-shop     0           500                    100
-shop     12          18446744073709551615   100
-
-a source resumes after the new offset when it starts again; built-in sources do so now
+      `partition 0 of source "shop" reset from 500 to 100
+partition 12 of source "shop" reset from 18446744073709551615 to 100
 `,
     );
     assert.deepEqual(server.offsets.get("shop"), { 0: "100", 3: "7", 12: "100" });
@@ -49,9 +46,20 @@ Deno.test("offsets reset reports partitions that could not be reset", () =>
     };
     const { code, out, err } = await runOnServer("offsets", "reset", "shop", "--to", "0");
     assert.equal(code, 1);
-    assert.match(out, /^shop +0 +5 +0$/m);
-    assert.doesNotMatch(out, /^shop +1/m);
-    assert.match(err, /^partition 1 was not reset: .*3 records are unfinished\n$/);
+    assert.equal(out, 'partition 0 of source "shop" reset from 5 to 0\n');
+    assert.match(err, /^partition 1 of source "shop" was not reset: .*3 records are unfinished\n$/);
+  }));
+
+Deno.test("offsets reset checks the expected offset, also for a node that does not", () =>
+  withServer(async (server, runOnServer) => {
+    server.offsets.set("shop", { 0: "9" });
+    const reset = (...flags: string[]) =>
+      runOnServer("offsets", "reset", "shop", "--to=1", ...flags);
+    const { code, err } = await reset("--partition=0", "--if-offset=5");
+    assert.deepEqual([code, err], [1, "offset 5 was expected, but it is 9 now\n"]);
+    assert.equal((await reset("--if-offset=9")).err, "--if-offset: requires --partition\n");
+    assert.deepEqual(server.offsets.get("shop"), { 0: "9" });
+    assert.equal((await reset("--partition=0", "--if-offset=9")).code, 0);
   }));
 
 Deno.test("offsets delete forgets a source or one partition", () =>

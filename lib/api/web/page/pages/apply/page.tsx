@@ -1,83 +1,80 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { COMMANDS } from "../../../../http/api/commands.ts";
-import type { PipelineChange } from "../../../../http/api/contract.ts";
-import { call } from "../../api/client.ts";
-import { messageOf } from "../../api/errors.ts";
 import { Badge, Notice } from "../../components/basics.tsx";
 import type { Finding } from "../../editor/contract.ts";
 import { plural } from "../../format.ts";
-import { report } from "../../state/actions.ts";
-import { addressOf, go, query } from "../../state/address.ts";
-import { draftOf, setDraft } from "../../state/drafts.ts";
+import { query } from "../../state/address.ts";
 import { canChange } from "../../state/session.ts";
 import { FIRST_MANIFEST } from "../pipelines/first.tsx";
 import { ChangesPanel } from "./changes.tsx";
+import { Conflict } from "./conflict.tsx";
 import { FIRST_JOB } from "./first_job.ts";
 import { ManifestEditor } from "./manifest_editor.tsx";
 import { ManualLinks } from "./manual_links.tsx";
 import { TrialPanel } from "./trial.tsx";
-import { type StoredManifest, useManifest } from "./use_manifest.ts";
-import { useValidation, type Validation } from "./use_validation.ts";
+import { useApply } from "./use_apply.ts";
+import { type Edit, useManifest } from "./use_manifest.ts";
+import { useValidation } from "./use_validation.ts";
 
 export function ApplyPage(): JSX.Element {
   const job = query.value.get("job");
   const id = job ?? query.value.get("pipeline") ?? "";
   const isJob = job !== null || query.value.get("new") === "job";
-  const { stored, error } = useManifest(id, isJob);
-  const draft = isJob && id === "" ? "new job" : `manifest of ${id}`;
   return (
     <>
       <div class="row">
         <h1>Apply a manifest</h1>
         <span class="muted">Nothing changes until you apply.</span>
       </div>
+      <Manifest key={`${isJob} ${id}`} id={id} isJob={isJob} />
+    </>
+  );
+}
+
+function Manifest({ id, isJob }: { readonly id: string; readonly isJob: boolean }): JSX.Element {
+  const { edit, error, ...actions } = useManifest(id, isJob, isJob ? FIRST_JOB : FIRST_MANIFEST);
+  return (
+    <>
       {error !== "" && <Notice state="blocked" title={`${id} can't be edited`}>{error}</Notice>}
-      {stored !== undefined && (
-        <Panels
-          key={draft}
-          draft={draft}
-          stored={stored}
-          example={isJob ? FIRST_JOB : FIRST_MANIFEST}
-        />
-      )}
+      {edit !== undefined && <Panels id={id} edit={edit} {...actions} />}
     </>
   );
 }
 
 type Props = {
-  /** The name of the draft. */
-  readonly draft: string;
-  readonly stored: StoredManifest;
-  /** The text for a new pipeline or job. */
-  readonly example: string;
+  /** The pipeline or job that was opened; empty for a new one. */
+  readonly id: string;
+  readonly edit: Edit;
+  readonly setEdit: (edit: Edit) => void;
+  readonly dropDraft: () => void;
 };
 
-function Panels({ draft, stored: { current, versions }, example }: Props): JSX.Element {
-  const original = current || example.trimEnd();
-  const text = draftOf(draft) ?? original;
-  const setText = (value: string) => setDraft(draft, value === original ? undefined : value);
+function Panels({ id, edit, setEdit, dropDraft }: Props): JSX.Element {
+  const { base, text } = edit;
+  const setText = (value: string): void => setEdit({ base, text: value });
   const [attempts, setAttempts] = useState(0);
+  const validateAgain = (): void => setAttempts((count) => count + 1);
   const validation = useValidation(text, attempts);
-  const [failure, setFailure] = useState("");
+  const changes = validation?.pipelines ?? [];
+  const conflict = changes.find(({ pipeline_id, action, tag }) =>
+    pipeline_id === id && action !== "failed" && tag !== base.tag
+  );
   const isReady = canChange.value && validation?.manifest === text && validation.problem === "" &&
-    validation.errors.length === 0;
-  const apply = async () => {
-    if (!isReady) return;
-    setFailure("");
-    try {
-      const applied = await applyManifest(validation, versions);
-      setDraft(draft);
-      const view = applied.every(({ is_job }) => is_job) ? "jobs" : "pipelines";
-      const ids = applied.length === 1 ? applied.map(({ pipeline_id }) => pipeline_id) : [];
-      go(addressOf([view, ...ids]));
-    } catch (error) {
-      setFailure(messageOf(error));
-      setAttempts(attempts + 1);
-    }
+    validation.errors.length === 0 && conflict === undefined;
+  const { apply, command, failure, clearFailure } = useApply({
+    id,
+    edit,
+    changes,
+    isReady,
+    onApplied: dropDraft,
+    onFailed: validateAgain,
+  });
+  const resolve = (resolved: Edit): void => {
+    setEdit(resolved);
+    clearFailure();
+    validateAgain();
   };
   const { errors = [], warnings = [] } = validation ?? {};
-  const changes = validation?.pipelines ?? [];
   const hasOnlyJobs = changes.length > 0 && changes.every(({ is_job }) => is_job);
   const findings: Finding[] = [
     ...errors,
@@ -85,8 +82,20 @@ function Panels({ draft, stored: { current, versions }, example }: Props): JSX.E
   ];
   return (
     <>
-      {failure !== "" && <Notice state="blocked" title="It was not applied">{failure}</Notice>}
-      <div class="split" style={{ "--cols": "6fr 5fr" }}>
+      {failure !== undefined && (
+        <Notice state="blocked" title={failure.title}>
+          <p class="lines">{failure.message}</p>
+        </Notice>
+      )}
+      {conflict && (
+        <Conflict
+          key={conflict.tag}
+          change={conflict}
+          edit={edit}
+          onResolve={resolve}
+        />
+      )}
+      <div class="split apply" style={{ "--cols": "6fr 5fr" }}>
         <section class="panel" aria-labelledby="manifest">
           <header>
             <h2 id="manifest">Manifest</h2>
@@ -103,7 +112,7 @@ function Panels({ draft, stored: { current, versions }, example }: Props): JSX.E
               text={text}
               findings={validation?.manifest === text ? findings : undefined}
               onInput={setText}
-              onSubmit={() => void apply()}
+              onSubmit={apply}
             />
             <ManualLinks />
           </div>
@@ -122,11 +131,12 @@ function Panels({ draft, stored: { current, versions }, example }: Props): JSX.E
           )}
         </section>
         <ChangesPanel
-          current={current}
-          text={text}
+          id={id}
+          edit={edit}
+          command={command}
           validation={validation}
           isReady={isReady}
-          onApply={() => void apply()}
+          onApply={apply}
         />
       </div>
       {canChange.value && !hasOnlyJobs && (
@@ -136,25 +146,6 @@ function Panels({ draft, stored: { current, versions }, example }: Props): JSX.E
       )}
     </>
   );
-}
-
-/** Throws if any pipeline or job couldn't be applied. */
-async function applyManifest(
-  { manifest, pipelines }: Validation,
-  editedVersions: StoredManifest["versions"],
-): Promise<PipelineChange[]> {
-  const validated = Object.fromEntries(pipelines.map((one) => [one.pipeline_id, one.version]));
-  const versions = { ...validated, ...editedVersions };
-  const result = await call("POST /api/manifests/apply", { manifest, versions });
-  const problems = [
-    ...result.errors.map(({ line, message }) => `line ${line}: ${message}`),
-    ...result.pipelines.filter(({ error }) => error !== "")
-      .map(({ pipeline_id: id, error }) => `${id}: ${error}`),
-  ];
-  if (problems.length > 0) throw new Error(problems.join("; "));
-  const done = result.pipelines.map(({ pipeline_id: id, action }) => `${id} is ${action}`);
-  report(done.join(", "), COMMANDS.applyManifest());
-  return result.pipelines;
 }
 
 function OpenFile({ onOpen }: { readonly onOpen: (text: string) => void }): JSX.Element {

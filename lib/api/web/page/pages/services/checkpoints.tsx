@@ -4,47 +4,36 @@ import type { Checkpoint } from "../../../../http/api/contract.ts";
 import { call } from "../../api/client.ts";
 import { useLive } from "../../api/live.ts";
 import { Time } from "../../components/basics.tsx";
-import { Bones, type Column, List } from "../../components/list.tsx";
+import { type Column, List } from "../../components/list.tsx";
 import { formatBytes, plural } from "../../format.ts";
 import { type Action, ask, perform } from "../../state/actions.ts";
 import { canChange } from "../../state/session.ts";
-
-const SHOWN = 200;
+import { Paged, pageOf } from "./paged.tsx";
 
 export function CheckpointsPanel({ name }: { readonly name: string }): JSX.Element {
-  const { data, error } = useLive("GET /api/checkpoints", {
+  const live = useLive("GET /api/checkpoints", {
     name: name || undefined,
-    limit: SHOWN,
+    ...pageOf("checkpoints"),
   });
+  const empty = name === ""
+    ? "No service has saved a checkpoint."
+    : `No checkpoint matches “${name}”.`;
   return (
     <section class="panel" aria-labelledby="checkpoints">
       <header>
         <h2 id="checkpoints">Checkpoints</h2>
         <span class="muted">The state that each service has saved last.</span>
       </header>
-      {data === undefined
-        ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
-        : data.checkpoints.length === 0
-        ? (
-          <p class="body muted">
-            {name === ""
-              ? "No service has saved a checkpoint."
-              : `No checkpoint matches “${name}”.`}
-          </p>
-        )
-        : (
+      <Paged list="checkpoints" live={live} empty={live.data?.checkpoints.length === 0 && empty}>
+        {({ checkpoints }) => (
           <List
             labelledBy="checkpoints"
             columns={canChange.value ? [...COLUMNS, DELETE] : COLUMNS}
-            rows={data.checkpoints}
+            rows={checkpoints}
             keyOf={({ service_id: id }) => id}
           />
         )}
-      {data?.next && (
-        <footer class="muted">
-          There are more: <code>get checkpoints</code> lists all.
-        </footer>
-      )}
+      </Paged>
     </section>
   );
 }
@@ -98,12 +87,12 @@ const COLUMNS: readonly Column<Checkpoint>[] = [
 const DELETE: Column<Checkpoint> = {
   title: "Change",
   isNumber: true,
-  cell: ({ service_id: id }) => (
+  cell: (checkpoint) => (
     <button
       type="button"
       class="btn risk"
-      aria-label={`Delete the checkpoint of ${id}`}
-      onClick={() => ask(deleteAction(id))}
+      aria-label={`Delete the checkpoint of ${checkpoint.service_id}`}
+      onClick={() => ask(deleteAction(checkpoint))}
     >
       Delete…
     </button>
@@ -133,16 +122,18 @@ function downloadAction(service_id: string): Action {
   };
 }
 
-function deleteAction(service_id: string): Action {
+function deleteAction({ service_id, checkpoint_id, created_at }: Checkpoint): Action {
   return {
     title: `Delete the checkpoint of ${service_id}?`,
-    text: "After its next start, the service finds no saved state. This cannot be undone.",
+    text:
+      `It has the id ${checkpoint_id}. After its next start, the service finds no saved state. ` +
+      "This cannot be undone.",
     button: "Delete checkpoint",
     isRisk: true,
     command: () => COMMANDS.deleteCheckpoint(service_id),
     run: async () => {
-      await call("DELETE /api/checkpoints/{service_id}", { service_id });
-      return `The checkpoint of ${service_id} is deleted`;
+      const seen = { service_id, created_at };
+      return (await call("DELETE /api/checkpoints/{service_id}", seen)).message;
     },
   };
 }

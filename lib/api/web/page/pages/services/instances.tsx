@@ -2,31 +2,29 @@ import type { JSX } from "preact";
 import type { ServiceInstance } from "../../../../http/api/contract.ts";
 import { useLive } from "../../api/live.ts";
 import { Badge, Time } from "../../components/basics.tsx";
-import { Bones, type Column, List } from "../../components/list.tsx";
-import { setQuery } from "../../state/address.ts";
+import { type Column, List } from "../../components/list.tsx";
+import { Opened } from "./opened.tsx";
+import { Paged, pageOf } from "./paged.tsx";
 
 export function InstancesPanel({ name }: { readonly name: string }): JSX.Element {
-  const { data, error } = useLive("GET /api/services/{name}", { name, limit: 200 });
+  const live = useLive("GET /api/services/{name}", { name, ...pageOf("instances") });
   return (
-    <section class="panel" aria-labelledby="instances">
-      <header>
-        <h2 id="instances">Instances of {name}</h2>
-        <button type="button" class="btn push" onClick={() => setQuery({ service: undefined })}>
-          Close
-        </button>
-      </header>
-      {data === undefined
-        ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
-        : (
+    <Opened id="instances" title={`Instances of ${name}`}>
+      <Paged
+        list="instances"
+        live={live}
+        empty={live.data?.instances.length === 0 && "No instance is registered."}
+      >
+        {({ instances }) => (
           <List
             labelledBy="instances"
             columns={COLUMNS}
-            rows={data.instances}
+            rows={instances}
             keyOf={({ id }) => id}
           />
         )}
-      {data?.next && <footer class="muted">There are more instances.</footer>}
-    </section>
+      </Paged>
+    </Opened>
   );
 }
 
@@ -42,10 +40,15 @@ const COLUMNS: readonly Column<ServiceInstance>[] = [
   },
   {
     title: "Health",
-    cell: ({ health }) => (
-      <Badge state={health === "healthy" ? "flowing" : health === "degraded" ? "held" : "blocked"}>
-        {health.charAt(0).toUpperCase() + health.slice(1)}
-      </Badge>
+    cell: ({ health, health_reason: reason }) => (
+      <>
+        <Badge
+          state={health === "healthy" ? "flowing" : health === "degraded" ? "held" : "blocked"}
+        >
+          {health.charAt(0).toUpperCase() + health.slice(1)}
+        </Badge>
+        <small>{reason}</small>
+      </>
     ),
   },
   {
@@ -57,8 +60,9 @@ const COLUMNS: readonly Column<ServiceInstance>[] = [
   {
     title: "Group",
     label: "Group",
-    cell: ({ group_id: group, partitions }) =>
-      group !== "" && `${group}${partitions.length > 0 ? `: ${partitions.join(", ")}` : ""}`,
+    cell: ({ group_id, joined_groups, partitions }) =>
+      [[...new Set([group_id, ...joined_groups])].filter(Boolean), partitions]
+        .map((list) => list.join(", ")).filter(Boolean).join(": "),
   },
   { title: "Version", label: "Version", isNumber: true, cell: ({ version }) => version },
   {

@@ -1,41 +1,31 @@
 import type { JSX } from "preact";
-import { COMMANDS } from "../../../../http/api/commands.ts";
 import type { PartitionOffset } from "../../../../http/api/contract.ts";
-import { call } from "../../api/client.ts";
 import { useLive } from "../../api/live.ts";
 import { Time } from "../../components/basics.tsx";
-import { Bones, type Column, List } from "../../components/list.tsx";
-import { plural } from "../../format.ts";
-import { type Action, ask } from "../../state/actions.ts";
+import { type Column, List } from "../../components/list.tsx";
 import { canChange } from "../../state/session.ts";
-
-const SHOWN = 200;
+import { Paged, pageOf } from "./paged.tsx";
+import { RESET } from "./reset.tsx";
 
 export function OffsetsPanel({ name }: { readonly name: string }): JSX.Element {
-  const { data, error } = useLive("GET /api/offsets", { name: name || undefined, limit: SHOWN });
+  const live = useLive("GET /api/offsets", { name: name || undefined, ...pageOf("offsets") });
+  const empty = name === "" ? "No source has committed an offset." : `No offset matches “${name}”.`;
   return (
     <section class="panel" aria-labelledby="offsets">
       <header>
         <h2 id="offsets">Offsets</h2>
-        <span class="muted">After a restart, a source continues behind its committed offset.</span>
+        <span class="muted">After a restart, a source continues after its committed offset.</span>
       </header>
-      {data === undefined
-        ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
-        : data.offsets.length === 0
-        ? (
-          <p class="body muted">
-            {name === "" ? "No source has committed an offset." : `No offset matches “${name}”.`}
-          </p>
-        )
-        : (
+      <Paged list="offsets" live={live} empty={live.data?.offsets.length === 0 && empty}>
+        {({ offsets }) => (
           <List
             labelledBy="offsets"
-            columns={canChange.value ? [...COLUMNS, RESET] : COLUMNS}
-            rows={data.offsets}
-            keyOf={({ source_id: source, partition }) => `${source}/${partition}`}
+            columns={columnsFor(offsets)}
+            rows={offsets}
+            keyOf={({ source_id, partition }) => `${source_id}/${partition}`}
           />
         )}
-      {data?.next && <footer class="muted">The first {SHOWN} partitions.</footer>}
+      </Paged>
     </section>
   );
 }
@@ -70,43 +60,9 @@ const COLUMNS: readonly Column<PartitionOffset>[] = [
   },
 ];
 
-const RESET: Column<PartitionOffset> = {
-  title: "Change",
-  isNumber: true,
-  cell: (offset) => (
-    <button
-      type="button"
-      class="btn risk"
-      aria-label={`Reset the offset of ${offset.source_id}/${offset.partition}`}
-      onClick={() => ask(resetAction(offset))}
-    >
-      Reset…
-    </button>
-  ),
-};
-
-function resetAction({ source_id, partition, offset }: PartitionOffset): Action {
-  const name = `${source_id}/${partition}`;
-  return {
-    title: `Reset the offset of ${name}?`,
-    text:
-      "The source continues behind the record with this offset. With a lower one, records are " +
-      "delivered again; with a higher one, those between are skipped.",
-    fields: [{ label: `Offset, now ${offset}`, value: offset, pattern: "\\d{1,20}" }],
-    button: `Reset ${name}`,
-    isRisk: true,
-    command: (to) => COMMANDS.resetOffset({ source_id, partition, to }),
-    run: async (to) => {
-      const { partitions } = await call("POST /api/offsets/{source_id}/reset", {
-        source_id,
-        partition,
-        to,
-      });
-      const error = partitions.find((one) => one.error !== "")?.error;
-      if (error !== undefined) throw new Error(error);
-      return partitions.length === 0
-        ? `The offset of ${name} is ${to} already`
-        : `${plural(partitions.length, "offset")} of ${source_id} reset to ${to}`;
-    },
-  };
+/** Only a commit of a client can have a time. */
+function columnsFor(offsets: readonly PartitionOffset[]): Column<PartitionOffset>[] {
+  const hasTimes = offsets.some(({ committed_at }) => committed_at !== null);
+  const shown = COLUMNS.filter(({ title }) => hasTimes || title !== "Committed at");
+  return canChange.value ? [...shown, RESET] : shown;
 }

@@ -1,46 +1,48 @@
 import type { JSX } from "preact";
 import type { ServiceSummary } from "../../../../http/api/contract.ts";
-import { type Live, useLive } from "../../api/live.ts";
+import { useLive } from "../../api/live.ts";
 import { Badge, Notice } from "../../components/basics.tsx";
 import { Filter } from "../../components/filter.tsx";
-import { Bones, type Column, List } from "../../components/list.tsx";
+import { type Column, List } from "../../components/list.tsx";
 import { formatCount, plural } from "../../format.ts";
-import { addressOf, query, setQuery } from "../../state/address.ts";
+import { query, setQuery } from "../../state/address.ts";
+import { CheckpointsPanel } from "./checkpoints.tsx";
+import { GroupPanel } from "./group.tsx";
 import { GroupsPanel } from "./groups.tsx";
 import { InstancesPanel } from "./instances.tsx";
 import { OffsetsPanel } from "./offsets.tsx";
+import { addressOfOpened } from "./opened.tsx";
+import { Paged, pageOf } from "./paged.tsx";
 import { SidecarsPanel } from "./sidecars.tsx";
-import { CheckpointsPanel } from "./checkpoints.tsx";
 import { WatermarksPanel } from "./watermarks.tsx";
 
-const SHOWN = 100;
+/** Names in the notice of unhealthy services. */
+const NAMED = 5;
 
 export function ServicesPage(): JSX.Element {
-  const search = query.value.get("filter") ?? undefined;
-  const live = useLive("GET /api/services", { search, limit: SHOWN });
-  const name = query.value.get("service") ?? undefined;
+  const name = query.value.get("service");
+  const group = query.value.get("group");
   return (
-    <>
+    <div class="services">
       <h1>Services</h1>
-      <UnhealthyNotice services={live.data?.services ?? []} />
-      <section class="panel" aria-labelledby="services">
-        <header>
-          <h2 id="services">By name</h2>
-          <Filter by="name" />
-        </header>
-        <Rows live={live} search={search} selected={name} />
-        {live.data?.next && (
-          <footer class="muted">The first {SHOWN} names. Filter to find others.</footer>
-        )}
-      </section>
-      {name !== undefined && <InstancesPanel key={name} name={name} />}
+      <UnhealthyNotice />
+      <NamesPanel selected={name} />
       <div class="split">
         <GroupsPanel />
         <SidecarsPanel />
       </div>
       <ProgressPanels />
-    </>
+      {name !== null
+        ? <InstancesPanel key={name} name={name} />
+        : group !== null && <GroupPanel key={group} id={group} />}
+    </div>
   );
+}
+
+/** Changes what the lists select. Each then starts at its first page. */
+function select(parameter: string, value: string, lists: readonly string[]): void {
+  const firstPages = Object.fromEntries(lists.map((list) => [`${list}-after`, undefined]));
+  setQuery({ ...firstPages, [parameter]: value || undefined }, { replace: true });
 }
 
 function ProgressPanels(): JSX.Element {
@@ -54,7 +56,7 @@ function ProgressPanels(): JSX.Element {
           placeholder="Selects offsets, checkpoints and watermarks"
           value={name}
           onInput={({ currentTarget }) =>
-            setQuery({ of: currentTarget.value || undefined }, { replace: true })}
+            select("of", currentTarget.value, ["offsets", "checkpoints", "watermarks"])}
         />
       </label>
       <OffsetsPanel name={name} />
@@ -64,54 +66,66 @@ function ProgressPanels(): JSX.Element {
   );
 }
 
-function UnhealthyNotice({ services }: { readonly services: readonly ServiceSummary[] }) {
-  const affected = services.filter(({ instances, healthy }) => healthy < instances);
-  if (affected.length === 0) return null;
-  const sum = (list: readonly ServiceSummary[], value: (one: ServiceSummary) => number) =>
-    list.reduce((total, one) => total + value(one), 0);
-  const unhealthy = sum(affected, ({ instances, healthy }) => instances - healthy);
-  const without = affected.filter(({ healthy }) => healthy === 0).map(({ name }) => name);
-  const total = plural(sum(services, ({ instances }) => instances), "instance");
+function UnhealthyNotice(): JSX.Element | null {
+  const { data } = useLive("GET /api/services", { health: "unhealthy", limit: NAMED });
+  if (data === undefined || data.unhealthy_instances === 0) return null;
+  const { services, next, unhealthy_instances: count, total_instances: total } = data;
+  const verb = count === 1 ? "is" : "are";
   return (
     <Notice
       state="blocked"
-      title={`${formatCount(unhealthy)} of ${total} ${unhealthy === 1 ? "is" : "are"} unhealthy`}
+      title={`${formatCount(count)} of ${plural(total, "instance")} ${verb} unhealthy`}
     >
-      {without.length > 0
-        ? `No instance of ${without.join(", ")} is left: its records wait.`
-        : `The other instances of ${affected.map(({ name }) => name).join(", ")} get the records.`}
+      {services.map(({ name, healthy }) => (
+        <p key={name}>
+          <a href={addressOfOpened("service", name)}>{name}</a>
+          {healthy === 0
+            ? " has no healthy instance: its records wait."
+            : ": its other instances get the records."}
+        </p>
+      ))}
+      {next !== null && <p>There are more: select “Only unhealthy”.</p>}
     </Notice>
   );
 }
 
-type RowsProps = {
-  readonly live: Live<{ services: ServiceSummary[] }>;
-  readonly search: string | undefined;
-  readonly selected: string | undefined;
-};
-
-function Rows({ live: { data, error }, search, selected }: RowsProps): JSX.Element {
-  if (data === undefined) {
-    return error === undefined ? <Bones count={4} /> : <p class="body">{error}</p>;
-  }
-  if (data.services.length === 0) {
-    return (
-      <p class="body muted">
-        {search === undefined
-          ? "No service is registered. Built-in steps need none."
-          : `No service matches “${search}”.`}
-      </p>
-    );
-  }
-  const rows = [...data.services].sort((a, b) => missing(b) - missing(a));
+function NamesPanel({ selected }: { readonly selected: string | null }): JSX.Element {
+  const search = query.value.get("filter") ?? undefined;
+  const health = query.value.has("health") ? "unhealthy" : undefined;
+  const live = useLive("GET /api/services", { search, health, ...pageOf("services") });
+  const empty = search !== undefined
+    ? `No service matches “${search}”.`
+    : health !== undefined
+    ? "All services are healthy."
+    : "No service is registered. Built-in steps need none.";
   return (
-    <List
-      labelledBy="services"
-      columns={COLUMNS}
-      rows={rows}
-      keyOf={({ name, type }) => `${name} ${type}`}
-      isCurrent={({ name }) => name === selected}
-    />
+    <section class="panel" aria-labelledby="services">
+      <header>
+        <h2 id="services">By name</h2>
+        <label class="push">
+          <input
+            type="checkbox"
+            checked={health !== undefined}
+            onChange={() => select("health", health ? "" : "unhealthy", ["services"])}
+          />{" "}
+          Only unhealthy
+        </label>
+        <div onInput={() => setQuery({ "services-after": undefined }, { replace: true })}>
+          <Filter by="name" />
+        </div>
+      </header>
+      <Paged list="services" live={live} empty={live.data?.services.length === 0 && empty}>
+        {({ services }) => (
+          <List
+            labelledBy="services"
+            columns={COLUMNS}
+            rows={services.toSorted((a, b) => missing(b) - missing(a))}
+            keyOf={({ name }) => name}
+            isCurrent={({ name }) => name === selected}
+          />
+        )}
+      </Paged>
+    </section>
   );
 }
 
@@ -122,14 +136,7 @@ function missing({ instances, healthy }: ServiceSummary): number {
 const COLUMNS: readonly Column<ServiceSummary>[] = [
   {
     title: "Name",
-    cell: ({ name }) => (
-      <a
-        class="open"
-        href={addressOf(["services"], { ...Object.fromEntries(query.value), service: name })}
-      >
-        {name}
-      </a>
-    ),
+    cell: ({ name }) => <a class="open" href={addressOfOpened("service", name)}>{name}</a>,
   },
   {
     title: "Instances",

@@ -2,27 +2,31 @@ import type { JSX } from "preact";
 import type { Sidecar } from "../../../../http/api/contract.ts";
 import { useLive } from "../../api/live.ts";
 import { Badge, type State } from "../../components/basics.tsx";
-import { Bones, type Column, List } from "../../components/list.tsx";
+import { type Column, List } from "../../components/list.tsx";
+import { Paged, pageOf } from "./paged.tsx";
 
 export function SidecarsPanel(): JSX.Element {
-  const { data, error } = useLive("GET /api/sidecars", { limit: 100 });
+  const live = useLive("GET /api/sidecars", pageOf("sidecars"));
   return (
     <section class="panel" aria-labelledby="sidecars">
       <header>
         <h2 id="sidecars">Sidecars</h2>
       </header>
-      {data === undefined
-        ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
-        : data.sidecars.length === 0
-        ? <p class="body muted">None: the nodes deliver all records themselves.</p>
-        : (
+      <Paged
+        list="sidecars"
+        live={live}
+        empty={live.data?.sidecars.length === 0 &&
+          "None: the nodes deliver all records themselves."}
+      >
+        {({ sidecars }) => (
           <List
             labelledBy="sidecars"
             columns={COLUMNS}
-            rows={data.sidecars}
+            rows={sidecars}
             keyOf={({ id }) => id}
           />
         )}
+      </Paged>
     </section>
   );
 }

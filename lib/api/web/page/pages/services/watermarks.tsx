@@ -1,41 +1,30 @@
 import type { JSX } from "preact";
 import type { Watermark } from "../../../../http/api/contract.ts";
 import { useLive } from "../../api/live.ts";
-import { Bones, type Column, List } from "../../components/list.tsx";
-
-const SHOWN = 200;
+import { type Column, List } from "../../components/list.tsx";
+import { Paged, pageOf } from "./paged.tsx";
 
 export function WatermarksPanel({ name }: { readonly name: string }): JSX.Element {
-  const { data, error } = useLive("GET /api/watermarks", { name: name || undefined, limit: SHOWN });
+  const live = useLive("GET /api/watermarks", { name: name || undefined, ...pageOf("watermarks") });
+  const empty = name === ""
+    ? "No source has reported a watermark."
+    : `No watermark matches “${name}”.`;
   return (
     <section class="panel" aria-labelledby="watermarks">
       <header>
         <h2 id="watermarks">Watermarks</h2>
         <span class="muted">A source is complete up to its lowest watermark.</span>
       </header>
-      {data === undefined
-        ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
-        : data.watermarks.length === 0
-        ? (
-          <p class="body muted">
-            {name === ""
-              ? "No source has reported a watermark."
-              : `No watermark matches “${name}”.`}
-          </p>
-        )
-        : (
+      <Paged list="watermarks" live={live} empty={live.data?.watermarks.length === 0 && empty}>
+        {({ watermarks }) => (
           <List
             labelledBy="watermarks"
             columns={COLUMNS}
-            rows={data.watermarks}
+            rows={watermarks}
             keyOf={({ source_id, partition }) => `${source_id}/${partition}`}
           />
         )}
-      {data?.next && (
-        <footer class="muted">
-          There are more: <code>get watermarks</code> lists all.
-        </footer>
-      )}
+      </Paged>
     </section>
   );
 }
