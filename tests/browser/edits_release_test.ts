@@ -118,6 +118,40 @@ const CASES: Readonly<Record<string, (context: Context) => Promise<void>>> = {
     assert.equal(message, "pipeline owner updated\npipeline two created");
   },
 
+  "mistakes are explained together": async ({ open }) => {
+    const page = await open("/apply");
+    const text = manifest("typos", "http: { pth: /a }", "rond(record.json.id) > 0")
+      .replace("1.19", "round(record.json.net * 1.19, 2)");
+    await editorOf(page).fill(`${text}  retyr: {}`);
+    await page.getByText(/Line 5: .*pth: unknown option/).waitFor();
+    await page.getByText(/Line 7: .*did you mean round\?/).waitFor();
+    await page.getByText(/Line 8: .*rate: ends at a comma.*put it in quotes/).waitFor();
+    await page.getByText(/Line 10: .*did you mean retry\?/).waitFor();
+  },
+
+  "lines of CSV are tried, and their fields are completed": async ({ open, dir }) => {
+    const page = await open("/apply");
+    const editor = editorOf(page);
+    await editor.fill("kind: Pipeline\nspec:\n  source:\n    file:\n      ");
+    await editor.pressSequentially("pa");
+    await page.getByRole("option", { name: "path", selected: true }).waitFor();
+    const source = `file: { path: ${dir}/in.csv, delimiter: ";" }`;
+    await editor.fill(manifest("csv", source, "record.json.id != '0'"));
+    const sample = page.getByRole("textbox", { name: /Sample/ });
+    await sample.fill("1;Ada");
+    await page.getByText(/paste the header/).waitFor();
+    await sample.fill('id;customer\n1;"Smith; John"\n2;a;b');
+    const record = (number: number) => page.getByRole("list", { name: `Record ${number}` });
+    await record(1).getByText(/"customer":"Smith; John","rate":1.19/).first().waitFor();
+    await record(2).getByText(/Dead letter.*3 fields/).waitFor();
+    await editor.fill(`${manifest("csv", source).replace(/ {2}sink.*\n/, "")}    - filter: `);
+    await editor.pressSequentially("rou");
+    await page.getByRole("option", { name: "round", exact: true }).click();
+    await editor.pressSequentially("record.json.cu");
+    await page.getByRole("option", { name: "record.json.customer" }).click();
+    await editor.getByText("round(record.json.customer").waitFor();
+  },
+
   "a reload asks first, and a network cut ends by itself": async ({ open }) => {
     const page = await open("/apply");
     await page.route("**/api/manifests/validate", (route) => route.abort());

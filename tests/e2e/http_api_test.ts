@@ -46,6 +46,7 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       assert.deepEqual([validated.warnings, warnings.length], [[], 1]);
       assert.match(warnings[0]?.message ?? "", /^record.json.id stays text/);
       assert.equal((await api.call("GET /api/manifests/schema", {})).title, "Conveyor manifest");
+      assert.ok((await api.call("GET /api/manifests/expressions", {})).options.includes("set.*"));
       const records = [{ payload: '{"net":4}' }];
       const tried = await api.call("POST /api/manifests/try", {
         manifest: manifest(folder, 2),
@@ -236,6 +237,10 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       const { group_offsets } = await api.call("GET /api/group-offsets", {});
       assert.deepEqual(group_offsets, [{ ...committed, lag: null, members: 0 }]);
       const group = { group_id: "billing" };
+      const reset = { ...group, source_id: "shop", partition: 2, from: "7", to: "3" };
+      await api.call("POST /api/group-offsets/{group_id}/reset", reset);
+      const stale = await api.request("POST /api/group-offsets/{group_id}/reset", reset);
+      assert.equal(stale.status, 409);
       await api.call("DELETE /api/group-offsets/{group_id}", group);
       assert.equal((await api.request("DELETE /api/group-offsets/{group_id}", group)).status, 404);
 

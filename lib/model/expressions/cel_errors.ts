@@ -1,5 +1,7 @@
 import { ParseError } from "@marcbachmann/cel-js";
 import { messageOf } from "../../base/mod.ts";
+import { closestMatch, didYouMean } from "../../base/config/mod.ts";
+import { listFunctionNames } from "./functions/names.ts";
 import { RECORD_FIELDS } from "./record.ts";
 
 /**
@@ -44,10 +46,25 @@ function syntaxHint(expression: string): string {
   return /\s(and|or)\s/i.test(code) ? "; write && for and, || for or" : "";
 }
 
+/** Suggests a function for a name that none has. */
+function functionHint(message: string): string {
+  const [, owner, name] = /no matching overload for '(?:(.+?)\.)?(\w+)\(/.exec(message) ?? [];
+  if (name === undefined) return "";
+  const all = listFunctionNames();
+  const isQualified = all.some((it) => it.name.startsWith(`${owner}.`));
+  const given = isQualified ? `${owner}.${name}` : name;
+  if (all.some((it) => it.name === given)) return "";
+  const isMethod = owner !== undefined && !isQualified;
+  const names = all.filter((it) => it.isMethod === isMethod).map((it) => it.name);
+  return didYouMean(closestMatch(given, names));
+}
+
 function nameHint(message: string, expression: string): string {
   const [, problem, name = ""] = /^(Unknown variable|No such key): (\w+)$/.exec(message) ?? [];
   if (problem === undefined) {
-    return /no such overload: .*optional</.test(message) ? "; take its value with orValue()" : "";
+    return /no such overload: .*optional</.test(message)
+      ? "; take its value with orValue()"
+      : functionHint(message);
   }
   const fields = Object.keys(RECORD_FIELDS);
   if (problem === "No such key") return `; record has ${fields.join(", ")}`;

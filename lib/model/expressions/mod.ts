@@ -11,13 +11,14 @@ export { findMistake } from "./cel_mistakes.ts";
 export type { PayloadPath, Projection } from "./cel_projection.ts";
 export { EvaluationError, ExpressionError, MissingKeyError } from "./evaluation_error.ts";
 export { explainPayload } from "./explain_payload.ts";
+export { listFunctionNames } from "./functions/names.ts";
 export { EXAMPLE_PAYLOAD, FUNCTION_GROUPS } from "./functions/table.ts";
 export { parseJson } from "./json.ts";
 export { type JsonForm, jsonText, quoteString } from "./json_text.ts";
 export { Decimal } from "./numbers/decimal.ts";
 export { Double } from "./numbers/double.ts";
 export { parseForExpression, parseNumberForExpression } from "./payload_json.ts";
-export { ABSENT, type ConditionRecord, EvaluationContext } from "./record.ts";
+export { ABSENT, type ConditionRecord, EvaluationContext, RECORD_FIELDS } from "./record.ts";
 export {
   type Compiled,
   compileRegex,

@@ -59,6 +59,8 @@ const STAGE_TYPES: Readonly<Record<StepKind, StageType>> = {
   Sink: "sink",
 };
 
+const CUT_AT_COMMA = "ends at a comma, which separates the items in { } and [ ]; put it in quotes";
+
 /** Annotation that contains the description of a pipeline. */
 const DESCRIPTION = "description";
 
@@ -117,6 +119,8 @@ class PipelineCompiler {
   readonly warnings: ManifestError[] = [];
   readonly unnamedIds = new Set<string>();
   #hasInvalidReference = false;
+  /** Errors of options that cannot be stored, by the path of their step. They stop no other check. */
+  readonly #optionErrors = new Map<string, ManifestError[]>();
   readonly #stages: Stage[] = [];
   readonly #origins: StageOrigin[] = [];
   #deadLetterOrigin: StageOrigin | undefined;
@@ -137,6 +141,17 @@ class PipelineCompiler {
 
   /** Returns undefined if there are errors, here or in a referenced manifest. */
   compile(): PipelineSpec | undefined {
+    const spec = this.#compile();
+    if (this.#optionErrors.size === 0) return spec;
+    // Such a step was checked without its options.
+    const steps = [...this.#optionErrors.keys()];
+    const others = this.errors.splice(0)
+      .filter(({ path }) => !steps.some((step) => `${path}.`.startsWith(`${step}.`)));
+    this.errors.push(...[...this.#optionErrors.values()].flat(), ...others);
+    return undefined;
+  }
+
+  #compile(): PipelineSpec | undefined {
     const { metadata, spec } = this.manifest;
     const alerts = this.manifest.kind === "Pipeline" ? this.manifest.spec.alerts : undefined;
     const stages = this.#steps().map((one) => ({ ...one, id: this.#addStage(one) }));
@@ -206,7 +221,9 @@ class PipelineCompiler {
         return this.#errorAt(origin.path, `${member} ${message}`.trim());
       }
       const configPath = [...origin.configPath, ...parseConfigPath(member)];
-      return { ...origin.document.locationOf(configPath), path: formatPath(configPath), message };
+      const isCut = origin.document.isCutAtComma(configPath);
+      const location = origin.document.locationOf(configPath);
+      return { ...location, path: formatPath(configPath), message: isCut ? CUT_AT_COMMA : message };
     });
   }
 
@@ -227,7 +244,6 @@ class PipelineCompiler {
     const processor = runs.builtIn === undefined
       ? toService(runs, name, base)
       : this.#toBuiltIn(STAGE_TYPES[kind], id, runs.builtIn, document, base);
-    if (processor === undefined) return id;
     const { configPath, ...rest } = processor;
     if (runs.builtIn === undefined) {
       this.warnings.push(...findChangedText(document, configPath, ({ length }) => length === 1));
@@ -322,7 +338,7 @@ class PipelineCompiler {
     { name: builtin, options }: BuiltInStep,
     document: YamlDocument,
     base: Path,
-  ): Processor | undefined {
+  ): Processor {
     const configPath = [...base, builtin];
     const written = withWrittenNumbers(
       options ?? {},
@@ -332,17 +348,18 @@ class PipelineCompiler {
     const config = written.errors.length > 0
       ? written
       : this.steps.toConfig(stageType, builtin, written.options);
+    const selector = { ...ANY_SERVICE, serviceName: this.#sourceIdOf(stageType, id) };
     if ("errors" in config) {
-      for (const { path: within, message } of config.errors) {
+      const errors = config.errors.map(({ path: within, message }) => {
         const path = [...configPath, ...within];
-        this.errors.push({ ...document.locationOf(path), path: formatPath(path), message });
-      }
-      return undefined;
+        return { ...document.locationOf(path), path: formatPath(path), message };
+      });
+      this.#optionErrors.set(formatPath(configPath), errors);
+      return { selector, config: new Map(), endpoint: undefined, builtin, configPath };
     }
     const takesAsText = (path: Path, type: string): boolean =>
       this.steps.takesAsText(stageType, builtin, path, type);
     this.warnings.push(...findChangedText(document, configPath, takesAsText));
-    const selector = { ...ANY_SERVICE, serviceName: this.#sourceIdOf(stageType, id) };
     return { selector, config, endpoint: undefined, builtin, configPath };
   }
 
@@ -428,7 +445,6 @@ class PipelineCompiler {
     const document = definition?.document ?? this.document;
     const base = definition === undefined ? path : ["spec"];
     const processor = this.#toBuiltIn("sink", "dlq", runs.builtIn, document, base);
-    if (processor === undefined) return undefined;
     const { builtin, config, configPath } = processor;
     this.#deadLetterOrigin = { path, document, configPath };
     return { serviceName: ref ?? builtin, endpoint: undefined, builtIn: { builtin, config } };

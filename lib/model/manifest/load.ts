@@ -48,6 +48,7 @@ function loadFiles(
   const errors: ManifestError[] = [];
   const parsed: ParsedManifest[] = [];
   const invalidKeys = new Set<string>();
+  const rests: ParsedManifest[] = [];
   let documentCount = 0;
   for (const { name, content } of files) {
     const yaml = readYaml(name, content);
@@ -63,6 +64,7 @@ function loadFiles(
       else {
         errors.push(...result.errors);
         if (result.key !== undefined) invalidKeys.add(result.key);
+        if (result.rest !== undefined && isRunnable(result.rest)) rests.push(result.rest);
       }
     }
   }
@@ -78,12 +80,20 @@ function loadFiles(
   const compiled = compilePipelines([...byKey.values()], invalidKeys, steps, served);
   const ordered = orderJobs(compiled.jobs);
   errors.push(...compiled.errors, ...ordered.errors);
+  if (rests.length > 0) {
+    const definitions = [...byKey.values()].filter((one) => !isRunnable(one));
+    errors.push(...compilePipelines([...definitions, ...rests], invalidKeys, steps, served).errors);
+  }
   return {
     pipelines: compiled.pipelines,
     jobs: ordered.jobs,
     counts: countKinds(byKey.values()),
     errors: sortErrors(files, errors),
   };
+}
+
+function isRunnable({ manifest: { kind } }: ParsedManifest): boolean {
+  return kind === "Pipeline" || kind === "Job";
 }
 
 /** Leaves out the jobs of a cycle. */

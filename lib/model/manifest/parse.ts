@@ -24,6 +24,8 @@ export type ParseResult =
     readonly errors: readonly ManifestError[];
     /** See `manifestKey`; undefined if the kind is invalid. */
     readonly key: string | undefined;
+    /** The manifest without its unknown keys, if that is valid. It serves only to find more errors. */
+    readonly rest?: ParsedManifest | undefined;
   };
 
 /** What other tools and earlier releases call a key, for suggestions. */
@@ -60,7 +62,18 @@ export function parseManifest(document: YamlDocument): ParseResult {
   const errors = parsed.error.issues.flatMap((issue) => toManifestErrors(issue, document));
   const name = valueAt(value, ["metadata", "name"]);
   const namespace = valueAt(value, ["metadata", "namespace"]) ?? DEFAULT_NAMESPACE;
-  return { ok: false, errors, key: manifestKey(kind, String(namespace), String(name)) };
+  const key = manifestKey(kind, String(namespace), String(name));
+  const manifest = SCHEMAS[kind].safeParse(withoutUnknownKeys(value, parsed.error.issues)).data;
+  return { ok: false, errors, key, rest: manifest && { manifest, document } };
+}
+
+function withoutUnknownKeys(value: object, issues: readonly z.core.$ZodIssue[]): object {
+  const copy = structuredClone(value);
+  for (const issue of issues) {
+    if (issue.code !== "unrecognized_keys") continue;
+    for (const key of issue.keys) Reflect.deleteProperty(Object(valueAt(copy, issue.path)), key);
+  }
+  return copy;
 }
 
 function isKind(kind: unknown): kind is Kind {

@@ -32,6 +32,8 @@ export type YamlDocument = {
   readonly locationOf: (path: Path) => Location;
   /** Location of the last key of `path`. */
   readonly keyLocationOf: (path: Path) => Location;
+  /** Whether a comma within its own brackets has ended the value, as in `{ a: f(x, y) }`. */
+  readonly isCutAtComma: (path: Path) => boolean;
 };
 
 type YamlFile = {
@@ -73,7 +75,7 @@ function readDocuments(file: string, content: string): YamlFile {
     errors.push(...check.errors);
     if (!check.isReadable || isEmpty(document)) continue;
     const value = toValue(document);
-    if (value.ok) documents.push(createDocument(file, document, value.value, lineAt));
+    if (value.ok) documents.push(createDocument(file, content, document, value.value, lineAt));
     else errors.push({ file, line: lineAt(document.range[0]), path: "", message: value.error });
   }
   return { documents, errors };
@@ -248,6 +250,7 @@ function toVerbatim(document: Document.Parsed): unknown {
 
 function createDocument(
   file: string,
+  content: string,
   document: Document.Parsed,
   value: unknown,
   lineAt: (offset: number) => number,
@@ -264,6 +267,13 @@ function createDocument(
     keyLocationOf: (path) => {
       const { node, key } = findNode(document.contents, path);
       return locate(key ?? node);
+    },
+    isCutAtComma: (path) => {
+      const { node } = findNode(document.contents, path);
+      if (!isScalar(node) || node.type !== "PLAIN") return false;
+      const text = String(node.value);
+      const isOpen = text.split("(").length > text.split(")").length;
+      return isOpen && content.slice(node.range?.[1]).trimStart().startsWith(",");
     },
   };
 }

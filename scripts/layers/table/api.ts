@@ -57,6 +57,7 @@ export const API: Layers = {
     folders: [
       "base",
       "model/aliases",
+      "model/expressions",
       "model/job",
       "model/manifest",
       "model/pipeline",

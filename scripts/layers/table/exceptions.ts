@@ -36,6 +36,7 @@ export const ENTRIES: readonly string[] = [
   "api/operations/apply_guard.ts",
   "api/operations/apply_manifests.ts",
   "api/operations/apply_pipeline.ts",
+  "api/operations/expression_words.ts",
   "api/operations/find_job.ts",
   "api/operations/load_pipelines.ts",
   "api/operations/manifest_schema.ts",

@@ -3,7 +3,7 @@ import { type Layers, pure } from "../layer.ts";
 export const MODEL: Layers = {
   "model/expressions": pure({
     purpose: "CEL expressions on records, regular expressions, time patterns",
-    folders: ["base"],
+    folders: ["base", "base/config"],
     packages: [
       "@marcbachmann/cel-js",
       "@marcbachmann/cel-js/evaluator",

@@ -1,4 +1,6 @@
 import { API_LIMITS, ConveyorError, invalidArgument } from "../../../../base/mod.ts";
+import { readPastedRows } from "../../../../engine/trial/mod.ts";
+import { listExpressionWords } from "../../../operations/expression_words.ts";
 import { loadPipelines } from "../../../operations/load_pipelines.ts";
 import { manifestSchema } from "../../../operations/manifest_schema.ts";
 import { applyPipeline } from "../../../operations/apply_pipeline.ts";
@@ -10,6 +12,7 @@ let schema: Record<string, unknown> | undefined;
 
 export const TRIAL_HANDLERS = {
   "GET /api/manifests/schema": () => Promise.resolve(schema ??= manifestSchema()),
+  "GET /api/manifests/expressions": () => Promise.resolve(listExpressionWords()),
   "POST /api/manifests/try": async (input, { identity, grpc, runTrial }) => {
     requireOwner(identity, "try a manifest");
     const { manifest, pipeline_id: id, records, answers } = input;
@@ -30,7 +33,8 @@ export const TRIAL_HANDLERS = {
         (error.code === "invalid_argument" || error.code === "failed_precondition");
       if (!isOfContent) throw error;
     });
-    const results = await runTrial(pipeline.spec, records, answers);
+    const samples = await readPastedRows(pipeline.spec, records);
+    const results = await runTrial(pipeline.spec, samples, answers);
     const { trialSteps, trialOutputs, listedPayloadBytes } = API_LIMITS;
     const isCut = results.records.some((steps) =>
       steps.length > trialSteps || steps.some(({ payloads }) => payloads.length > trialOutputs)

@@ -29,6 +29,12 @@ export const MANIFEST_ROUTES = {
     input: none,
     output: z.record(z.string(), z.unknown()),
   },
+  "GET /api/manifests/expressions": {
+    summary: "List the fields and functions of expressions, and the options that take one",
+    roles: admin.GetPipeline.roles,
+    input: none,
+    output: manifests.expressionWords,
+  },
   "POST /api/manifests/try": {
     summary: "Show sample records after every step; calls no sink or service",
     roles: admin.UpdatePipeline.roles,

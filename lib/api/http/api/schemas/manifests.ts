@@ -47,12 +47,27 @@ export const storedManifest = z.object({
   tag,
 });
 
+export const expressionWords = z.object({
+  options: z.array(z.string()).describe("Paths from the name of a step, such as `set.*`"),
+  fields: z.array(z.string()),
+  functions: z.array(
+    z.object({
+      name: z.string(),
+      is_method: z.boolean(),
+      usage: z.string(),
+      description: z.string(),
+    }),
+  ),
+});
+
 export const trial = manifest.extend({
   pipeline_id: z.string().optional().describe("By default the first pipeline of the manifest"),
   records: z.array(z.object({
     payload: z.string().max(API_LIMITS.trialRecordChars),
     metadata: z.record(z.string(), z.string()).default({}),
-  })).min(1).max(API_LIMITS.trialRecords).describe("They enter behind the first source"),
+  })).min(1).max(API_LIMITS.trialRecords).describe(
+    "They enter behind the first source. For a source of CSV, they can be its lines",
+  ),
   answers: z.record(z.string(), z.string().max(API_LIMITS.trialRecordChars)).optional()
     .describe(
       "By an id of `uncalled_stages`: the fields that the step adds, as the text of a JSON object",

@@ -1,5 +1,6 @@
 /** What can be written at a position of a manifest, by its JSON Schema. */
 import { isMap, isPair, isScalar, isSeq, parseAllDocuments, visit } from "yaml";
+import { type ExpressionWords, type Suggestion, holdsExpression, suggestInExpression } from "./expressions.ts";
 
 export type Schema = {
   readonly $ref?: string;
@@ -16,18 +17,13 @@ export type Schema = {
   readonly definitions?: Readonly<Record<string, Schema>>;
 };
 
-export type Suggestion = {
-  readonly label: string;
-  /** Replaces the word at the cursor. */
-  readonly apply: string;
-  readonly info: string;
-};
-
 type Path = readonly (string | number)[];
 
 type Place = {
   readonly kind: unknown;
   readonly path: Path;
+  /** Whether the word begins its key or value. */
+  readonly isAtStart: boolean;
   /** Of the map, if the cursor is at a key. */
   readonly keys: readonly string[] | undefined;
 };
@@ -35,13 +31,23 @@ type Place = {
 const CURSOR = "__cursor__";
 
 /** For the word between `from` and `to`, which can be empty. */
-export function suggest(root: Schema, text: string, from: number, to: number): Suggestion[] {
+export function suggest(
+  root: Schema,
+  text: string,
+  from: number,
+  to: number,
+  words?: ExpressionWords,
+): Suggestion[] {
   const [before, after] = [text.slice(0, from), text.slice(to)];
   const hasColon = /^[\w-]*\s*:/.test(after);
   const startsLine = /^ *(- +)*$/.test(before.slice(before.lastIndexOf("\n") + 1));
   const place = findPlace(`${before}${CURSOR}${startsLine && !hasColon ? ": " : ""}${after}`);
   if (place === undefined) return [];
   const { kind, path, keys } = place;
+  if (keys === undefined && words !== undefined && holdsExpression(words, path)) {
+    return suggestInExpression(words, text.slice(from, to), before + after);
+  }
+  if (!place.isAtStart) return [];
   const spec = root.definitions?.[String(kind ?? "Pipeline")] ?? {};
   const schemas = path.reduce<Schema[]>(
     (parents, key) => parents.flatMap((one) => expand(root, childOf(one, key))),
@@ -71,7 +77,8 @@ function findPlace(text: string): Place | undefined {
   for (const document of parseAllDocuments(text)) {
     visit(document, {
       Scalar(key, node, ancestors) {
-        if (!String(node.value).startsWith(CURSOR)) return;
+        const index = String(node.value).indexOf(CURSOR);
+        if (index < 0) return;
         const map = ancestors.at(-2);
         const isKey = key === "key" && isMap(map);
         const path = ancestors.slice(0, isKey ? -1 : undefined).flatMap((one): Path => {
@@ -79,7 +86,7 @@ function findPlace(text: string): Place | undefined {
           return isSeq(one) ? [0] : [];
         });
         const keys = isKey ? map.items.map((item) => String(item.key)) : undefined;
-        place = { kind: document.get("kind"), path, keys };
+        place = { kind: document.get("kind"), path, keys, isAtStart: index === 0 };
       },
     });
   }

@@ -1,4 +1,5 @@
 /** What the page knows of the editor, which is a script of its own. */
+import type { ExpressionWords } from "./expressions.ts";
 
 export type Finding = {
   readonly line: number;
@@ -13,6 +14,8 @@ export type EditorOptions = {
   readonly text: string;
   /** The JSON Schema of manifests. */
   readonly schema: Promise<object>;
+  /** Undefined if they are not known. */
+  readonly readWords: () => ExpressionWords | undefined;
   readonly onInput: (text: string) => void;
   /** Ctrl Enter. */
   readonly onSubmit: () => void;

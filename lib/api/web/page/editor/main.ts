@@ -63,7 +63,7 @@ const THEME = EditorView.theme({
 
 const mount: Mount = (
   host: HTMLElement,
-  { label, text, schema, onInput, onSubmit }: EditorOptions,
+  { label, text, schema, readWords, onInput, onSubmit }: EditorOptions,
 ): MountedEditor => {
   // In a shadow root the library needs no <style> element, which the content security policy refuses.
   const root = host.shadowRoot ?? host.attachShadow({ mode: "open" });
@@ -78,7 +78,7 @@ const mount: Mount = (
     extensions: [
       ...[THEME, lineNumbers(), lintGutter(), EditorView.lineWrapping, history()],
       ...[yaml(), syntaxHighlighting(SHADES), bracketMatching(), closeBrackets()],
-      autocompletion({ override: [completeFrom(schema)], icons: false }),
+      autocompletion({ override: [completeFrom(schema, readWords)], icons: false }),
       keymap.of([
         { key: "Mod-Enter", run: submit },
         { key: "Tab", run: acceptCompletion },
@@ -115,13 +115,19 @@ const mount: Mount = (
 
 (globalThis as EditorGlobals).mountEditor = mount;
 
-function completeFrom(schema: Promise<object>): CompletionSource {
+function completeFrom(
+  schema: Promise<object>,
+  readWords: EditorOptions["readWords"],
+): CompletionSource {
   return async (context) => {
     const { pos, explicit, state } = context;
     const from = context.matchBefore(/[\w./]+/)?.from ?? pos;
     if (from === pos && !explicit) return null;
-    const options = suggest(await schema, state.doc.toString(), from, pos);
-    return { from, options, validFor: /^[\w./]*$/ };
+    const options = suggest(await schema, state.doc.toString(), from, pos, readWords())
+      // Of equal matches, the schema has the common option first.
+      .map((option, i) => ({ ...option, sortText: String(i).padStart(4, "0") }));
+    // In an expression, what follows a dot depends on what precedes it.
+    return { from, options, validFor: /^[\w/]*$/ };
   };
 }
 

@@ -2,13 +2,21 @@ import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call } from "../../api/client.ts";
 import { Editor } from "../../components/editor.tsx";
-import type { EditorGlobals, Finding, Mount, MountedEditor } from "../../editor/contract.ts";
+import type {
+  EditorGlobals,
+  Finding,
+  Mount,
+  MountedEditor,
+} from "../../editor/contract.ts";
+import type { ExpressionWords } from "../../editor/expressions.ts";
 import { ROOT } from "../../state/address.ts";
 
 type Props = {
   readonly text: string;
   /** Undefined while the text is validated; the marks then move with the edits. */
   readonly findings: readonly Finding[] | undefined;
+  /** Fields of a sample, such as `record.json.id`. */
+  readonly fields: readonly string[];
   readonly onInput: (text: string) => void;
   readonly onSubmit: () => void;
 };
@@ -24,10 +32,13 @@ export function ManifestEditor(props: Props): JSX.Element {
   useEffect(() => {
     let mounted: MountedEditor | undefined;
     const schema = call("GET /api/manifests/schema", {}).catch(() => ({}));
+    let words: ExpressionWords | undefined;
+    call("GET /api/manifests/expressions", {}).then((loaded) => words = loaded, () => {});
     loadEditor().then((mount) => {
       if (host.current === null) return;
       mounted = mount(host.current, {
         ...{ label: "Manifest", text: latest.current.text, schema },
+        readWords: () => words && { ...words, fields: [...words.fields, ...latest.current.fields] },
         onInput: (value) => latest.current.onInput(value),
         onSubmit: () => latest.current.onSubmit(),
       });

@@ -53,6 +53,7 @@ function Panels({ id, edit, setEdit, dropDraft }: Props): JSX.Element {
   const { base, text } = edit;
   const setText = (value: string): void => setEdit({ base, text: value });
   const [attempts, setAttempts] = useState(0);
+  const [fields, setFields] = useState<readonly string[]>([]);
   const validateAgain = (): void => setAttempts((count) => count + 1);
   const validation = useValidation(text, attempts);
   const changes = validation?.pipelines ?? [];
@@ -111,6 +112,7 @@ function Panels({ id, edit, setEdit, dropDraft }: Props): JSX.Element {
             <ManifestEditor
               text={text}
               findings={validation?.manifest === text ? findings : undefined}
+              fields={fields}
               onInput={setText}
               onSubmit={apply}
             />
@@ -141,6 +143,7 @@ function Panels({ id, edit, setEdit, dropDraft }: Props): JSX.Element {
       </div>
       {canChange.value && !hasOnlyJobs && (
         <TrialPanel
+          onFields={setFields}
           validation={validation?.problem === "" && errors.length === 0 ? validation : undefined}
         />
       )}

@@ -16,10 +16,15 @@ const SAMPLE_MS = 10_000;
 type Trial = Output<"POST /api/manifests/try">;
 type Sample = { readonly payload: string; readonly metadata: Record<string, string> };
 
-/** Shows sample records after every step of the text. `validation` is that of a valid text. */
-export function TrialPanel(
-  { validation }: { readonly validation: Validation | undefined },
-): JSX.Element {
+type Props = {
+  /** Undefined unless the text is valid. */
+  readonly validation: Validation | undefined;
+  /** Gets the fields that the first sample has at any step. */
+  readonly onFields: (fields: readonly string[]) => void;
+};
+
+/** Shows sample records after every step of the text. */
+export function TrialPanel({ validation, onFields }: Props): JSX.Element {
   const [text, setText] = useState("");
   const [sample, setSample] = useState<Sample>();
   const [note, setNote] = useState("");
@@ -52,7 +57,9 @@ export function TrialPanel(
         .then((trial) => ({ trial }), (error) => ({ problem: messageOf(error) }));
       if (!isCurrent) return;
       setResult(next);
-      if ("trial" in next) setUncalled(next.trial.uncalled_stages);
+      if (!("trial" in next)) return;
+      setUncalled(next.trial.uncalled_stages);
+      onFields(listFields(next.trial));
     }, PAUSE_MS);
     return () => {
       isCurrent = false;
@@ -101,7 +108,9 @@ export function TrialPanel(
       </header>
       <div class="body">
         <div class="field">
-          <span id="sample" class="muted">Sample: JSON, or one record per line</span>
+          <span id="sample" class="muted">
+            Sample: JSON, one record per line, or CSV with its header
+          </span>
           <Editor value={text} onInput={setText} labelledBy="sample" />
         </div>
         {uncalled.map((id, i) => (
@@ -153,6 +162,16 @@ function Step({ step }: { readonly step: Trial["records"][number]["steps"][numbe
       </pre>
     </li>
   );
+}
+
+function listFields({ records: [first] }: Trial): string[] {
+  return (first?.steps ?? []).flatMap(({ payloads }) => payloads).flatMap(({ value }) => {
+    try {
+      return Object.keys(JSON.parse(value)).filter((key) => /^[a-z_]\w*$/i.test(key));
+    } catch {
+      return [];
+    }
+  }).map((key) => `record.json.${key}`);
 }
 
 function splitPayloads(text: string): string[] {
