@@ -138,12 +138,12 @@ const CASES: Readonly<Record<string, (context: Context) => Promise<void>>> = {
     const source = `file: { path: ${dir}/in.csv, delimiter: ";" }`;
     await editor.fill(manifest("csv", source, "record.json.id != '0'"));
     const sample = page.getByRole("textbox", { name: /Sample/ });
-    await sample.fill("1;Ada");
+    await sample.fill("id;customer");
     await page.getByText(/paste the header/).waitFor();
     await sample.fill('id;customer\n1;"Smith; John"\n2;a;b');
     const record = (number: number) => page.getByRole("list", { name: `Record ${number}` });
     await record(1).getByText(/"customer":"Smith; John","rate":1.19/).first().waitFor();
-    await record(2).getByText(/Dead letter.*3 fields/).waitFor();
+    await record(2).getByText(/Dead letter.*3 values for 2 columns/).waitFor();
     await editor.fill(`${manifest("csv", source).replace(/ {2}sink.*\n/, "")}    - filter: `);
     await editor.pressSequentially("rou");
     await page.getByRole("option", { name: "round", exact: true }).click();

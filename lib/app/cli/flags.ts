@@ -68,11 +68,6 @@ const DECLARED_FLAGS = {
     help: "Directory for a temporary copy of the data (default: the temporary folder)",
   },
   "dry-run": { help: "Check and show what would change, without changing it" },
-  "if-version": {
-    value: "NAME=VERSION",
-    isRepeatable: true,
-    help: "Apply nothing unless NAME has this version, or is new for 0; can be repeated",
-  },
   drain: { help: "Wait until all accepted records are processed" },
   force: { help: "Proceed even if records can be lost, skip a step or overwrite newer rows" },
   committed: { help: "Replay only what the committed offset has passed" },
@@ -160,7 +155,7 @@ const DECLARED_FLAGS = {
     help: "Fail if the pipeline has another revision; see `describe -o json`",
   },
   "if-backlog": { value: "COUNT", help: "Fail if more records wait" },
-  "if-version": { value: "N", help: "Fail if it has another version" },
+  "if-version": { value: "N", isRepeatable: true, help: "Fail if it has another version" },
   stage: { value: "STAGE", help: "Only this stage (default: the whole pipeline)" },
   partition: {
     value: "NUMBER",

@@ -20,7 +20,9 @@ export async function readPastedRows(
   const text = samples.map(({ payload }) => `${payload}\n`).join("");
   if (source === undefined || extension === undefined || /^\s*\{/.test(text)) return samples;
   const records = await readText(spec, source, `sample.${extension}`, text).catch((error) => {
-    throw new ConveyorError("failed_precondition", `cannot read the CSV: ${messageOf(error)}`);
+    // The path of the temporary file would mean nothing to the client.
+    const cause = messageOf(error).replace(/^.*[\\/]sample\./, "sample.");
+    throw new ConveyorError("failed_precondition", `cannot read the CSV: ${cause}`);
   });
   if (records.length === 0) {
     const message = "the sample has only one line of CSV; paste the header, and then the rows";

@@ -1,6 +1,11 @@
 /** What can be written at a position of a manifest, by its JSON Schema. */
 import { isMap, isPair, isScalar, isSeq, parseAllDocuments, visit } from "yaml";
-import { type ExpressionWords, type Suggestion, holdsExpression, suggestInExpression } from "./expressions.ts";
+import {
+  type ExpressionWords,
+  holdsExpression,
+  suggestInExpression,
+  type Suggestion,
+} from "./expressions.ts";
 
 export type Schema = {
   readonly $ref?: string;

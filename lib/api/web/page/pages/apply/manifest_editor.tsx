@@ -2,12 +2,7 @@ import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call } from "../../api/client.ts";
 import { Editor } from "../../components/editor.tsx";
-import type {
-  EditorGlobals,
-  Finding,
-  Mount,
-  MountedEditor,
-} from "../../editor/contract.ts";
+import type { EditorGlobals, Finding, Mount, MountedEditor } from "../../editor/contract.ts";
 import type { ExpressionWords } from "../../editor/expressions.ts";
 import { ROOT } from "../../state/address.ts";
 

@@ -2,8 +2,8 @@ import { useRef, useState } from "preact/hooks";
 import { COMMANDS } from "../../../../http/api/commands.ts";
 import type { PipelineChange } from "../../../../http/api/contract.ts";
 import { call } from "../../api/client.ts";
-import { messageOf } from "../../api/errors.ts";
-import { ask, report } from "../../state/actions.ts";
+import { failureOf, messageOf } from "../../api/errors.ts";
+import { ask, FAILURE_TITLES, report } from "../../state/actions.ts";
 import { addressOf, go } from "../../state/address.ts";
 import type { Edit } from "./use_manifest.ts";
 
@@ -64,7 +64,7 @@ export function useApply(options: Options): Applying {
     isSent.current = true;
     setFailure(undefined);
     const failed = await send().catch((error): Failure => ({
-      title: "The request has failed, and may have been applied",
+      title: FAILURE_TITLES[failureOf(error)],
       message: messageOf(error),
     }));
     if (failed === undefined) return "";
