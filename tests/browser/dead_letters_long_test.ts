@@ -42,17 +42,20 @@ testInBrowser(
           await page.getByRole("heading", { name: "Dead letters" }).waitFor();
         };
         await signIn("ROLE_OPERATOR");
-        await page.getByText("1,200 records in 1 pipeline, for 2 reasons").waitFor();
+        await page.getByText("1,200 records in 1 pipeline, for at least 2 reasons").waitFor();
         await page.getByRole("button", { name: "Discard 1,200…" }).waitFor();
 
         const [reason = ""] = await page.getByRole("combobox", { name: "Reason" }).selectOption({
           index: 1,
         });
         await page.getByRole("button", { name: /Discard at least \d+/ }).click();
-        await page.getByRole("dialog").getByText(`dead discard own --reason '${reason}'`).waitFor();
+        await page.getByRole("heading", { name: "Discard 600 dead letters of own?" }).waitFor();
+        const command = await page.getByRole("dialog").locator("code").innerText();
+        const mark = command.split(" ")[4] ?? "";
+        assert.equal(command, `conveyor-etl-router dead discard own ${mark} --reason '${reason}'`);
         await page.getByRole("button", { name: "Cancel" }).click();
         const env = { CONVEYOR_SERVER: node.address, CONVEYOR_TOKEN: ADMIN_TOKEN };
-        const { stdout } = await runProgram(["dead", "discard", "own", "--reason", reason], {
+        const { stdout } = await runProgram(["dead", "discard", "own", mark, "--reason", reason], {
           env,
         });
         assert.equal(stdout, "600 records discarded\n");

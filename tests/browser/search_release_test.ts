@@ -60,10 +60,7 @@ testInBrowser(
 
         await search("id");
         await page.getByRole("link", { name: "orders.jsonl line 18", exact: true }).waitFor();
-        assert.match(
-          await page.getByRole("searchbox", { name: "Where" }).inputValue(),
-          /contains\("id"\)/,
-        );
+        await page.getByText("Read as text in the payload").waitFor();
 
         // The first part ends at its first match, and the second is held back until the cancellation.
         await page.route(/dead-letters\/search/, (route, request) => {
@@ -86,7 +83,7 @@ testInBrowser(
         await page.getByRole("button", { name: "Discard 4…" }).click();
         await page.getByRole("dialog").getByText("--where 'record.json.customer == 17'").waitFor();
         await page.getByRole("button", { name: "Discard 4 records" }).click();
-        await page.getByText("4 dead letters of orders discarded").waitFor();
+        await page.getByText("4 records discarded").waitFor();
         assert.equal(await deadCount(), COUNT - 5);
 
         await page.goto(`${url}/pipelines/live`);

@@ -105,6 +105,27 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
         400,
       );
 
+      const { mark } = await api.call("GET /api/dead-letters/count", { pipeline_id });
+      await Deno.writeTextFile(orders, '{"total":6}\n', { append: true });
+      const later = await until("another record fails", async () =>
+        (await api.call("GET /api/dead-letters", { pipeline_id })).dead_letters[1]);
+      const marked = { pipeline_id, after: mark ?? assert.fail() };
+      const { tally } = await api.call("POST /api/dead-letters/replay", marked);
+      const outcome = await until("the replay has ended", async () => {
+        const result = await api.call("POST /api/dead-letters/outcome", { pipeline_id, tally });
+        return result.tally.state === "replayed" ? result.message : undefined;
+      });
+      assert.equal(outcome, "1 record replayed, 1 failed again");
+      await until("it has failed again", async () =>
+        (await api.call("GET /api/dead-letters", { pipeline_id })).dead_letters[1]);
+      const shown = { pipeline_id, ids: [id], failed_at: letter.failed_at };
+      for (const stale of [marked, shown]) {
+        assert.equal((await api.request("POST /api/dead-letters/discard", stale)).status, 409);
+      }
+      const untouched = { pipeline_id, ids: [later.id], failed_at: later.failed_at };
+      const { message } = await api.call("POST /api/dead-letters/discard", untouched);
+      assert.equal(message, "1 record discarded");
+
       const payload = { encoding: "text" as const, value: '{"net":5}' };
       const corrected = { pipeline_id, corrected: [{ id, payload }] };
       const { replayed } = await api.call("POST /api/dead-letters/replay", corrected);
@@ -131,9 +152,14 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
         const response = await api.call("GET /api/pipelines/{id}/waiting", input);
         return response.records.length > 0 ? response : undefined;
       });
-      assert.deepEqual(selected.records.map((it) => it.record.payload.value), [
-        '{"net":8,"id":17}',
-      ]);
+      assert.deepEqual(
+        selected.records.map((it) =>
+          it.record.payload.value
+        ),
+        [
+          '{"net":8,"id":17}',
+        ],
+      );
       assert.deepEqual([selected.search?.searched, selected.search?.failed], [2, 1]);
       await api.call("POST /api/pipelines/{id}/resume", { id: "orders", stage_id: "sink" });
       assert.equal(
@@ -150,7 +176,9 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
         return "result" in event && event.result === "written";
       });
       let isTapped = false;
-      tapped.finally(() => isTapped = true).catch(() => {});
+      tapped.finally(() =>
+        isTapped = true
+      ).catch(() => {});
       await until("a record is in the sample", async () => {
         await Deno.writeTextFile(orders, '{"net":7}\n', { append: true });
         return isTapped || undefined;

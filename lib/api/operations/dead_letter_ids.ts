@@ -16,6 +16,11 @@ export const ID_FORMAT = "SOURCE/PARTITION/SEQUENCE[#KEY][~CHECKSUM]";
 /** The source id can contain slashes. */
 const PATTERN = /^(.+)\/(\d{1,10})\/(\d{1,20})(?:#([\w-]+))?(?:~([\da-f]{8}))?$/s;
 
+/** Whether `text` starts with the mark of a count, which names many dead letters. */
+export function hasMark(text: string): boolean {
+  return /^\d+-[\da-f]+@/.test(text);
+}
+
 /** Undefined if `text` is not an id. */
 export function parseDeadLetterId(text: string): DeadLetterId | undefined {
   const [, source_id, partition, sequence_number, key = "", checksum] = PATTERN.exec(text) ?? [];

@@ -21,6 +21,8 @@ export type SearchQuery = {
   readonly action: SearchAction;
   readonly filter: DeadLetterFilter;
   readonly where: string;
+  /** For a mark: a list omits the payloads, and a range without an end is empty. */
+  readonly isMarked?: true;
 };
 
 export type SearchResult = {
@@ -56,7 +58,7 @@ export class DeadLetterSearch {
   async run(query: SearchQuery, range: DeadLetterRange): Promise<SearchResult> {
     const { deadLetters } = this.options;
     const { action, filter } = query;
-    const end = range.end ?? deadLetters.nextPosition();
+    const end = range.end ?? (query.isMarked ? 0 : deadLetters.nextPosition());
     const { matches, ...result } = await this.#scan(query, { ...range, end });
     const [first] = matches;
     if (action === "list" || first === undefined) return result;
@@ -71,10 +73,11 @@ export class DeadLetterSearch {
   }
 
   async #scan(
-    { action, filter, where }: SearchQuery,
+    query: SearchQuery,
     { after: start, end, limit }: DeadLetterRange & { readonly end: number },
   ): Promise<SearchResult & { readonly matches: readonly Match[] }> {
     const { deadLetters, clock, nodeId } = this.options;
+    const { action, filter, where, isMarked } = query;
     const search = new RecordSearch(where, clock);
     const pause = this.#pacer();
     const deadline = clock.monotonic() + SEARCH_LIMITS.callMs;
@@ -89,9 +92,10 @@ export class DeadLetterSearch {
       const isLate = after !== start && clock.monotonic() >= deadline;
       if (isLate || matches.length >= limit) return resultOf(counts, { after, end });
       const key = keyOf(letter);
-      if (letter.position < end && isMatch(search, filter, letter)) {
+      if (letter.position < end && isMatch(search, query, letter)) {
         if (action === "list") {
-          const encoded = encodeDeadRecord(letter, nodeId);
+          const listed = isMarked ? { ...letter, payload: undefined } : letter;
+          const encoded = encodeDeadRecord(listed, nodeId);
           bytes += encoded.length;
           const isFull = records.length > 0 && bytes > DELIVERY_LIMITS.deadLetterPageBytes;
           if (isFull) return resultOf(counts, { after, end });
@@ -123,15 +127,17 @@ export class DeadLetterSearch {
 
 function isMatch(
   search: RecordSearch,
-  { reason }: DeadLetterFilter,
+  { filter: { reason }, where }: SearchQuery,
   { pipelineId, stageId, info, payload }: StoredDeadLetter,
 ): boolean {
   const { error, attempts } = decodeDeadLetterInfo(info);
-  if (reason === undefined || reason === reasonOf(error)) {
+  const hasReason = reason === undefined || reason === reasonOf(error);
+  // `true` also selects a damaged record, on which no expression can be evaluated.
+  if (hasReason && where !== "true") {
     return search.matches(searchedRecord(payload, { pipelineId, stageId, error, attempts }));
   }
   search.exclude();
-  return false;
+  return hasReason;
 }
 
 /** An expression sees a dead letter as a dead-letter sink gets it. Undefined for a damaged one. */

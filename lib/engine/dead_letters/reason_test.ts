@@ -12,6 +12,20 @@ Deno.test("errors that differ in the values of records have the same reason", ()
       ["the service answered with status 503", "the service answered with status 503"],
       ["SQLSTATE 23505: duplicate key", "SQLSTATE 23505: duplicate key"],
       ["timed out at 2026-01-31T12:00:00Z", "timed out at …"],
+      [
+        'null value in column "net" of relation "sale"',
+        'null value in column "net" of relation "sale"',
+      ],
+      ["Column 'line2' cannot be 'x'", "Column 'line2' cannot be …"],
+      [
+        'cannot evaluate record.json.net * record.json.line2 + 17: the record has no "net"',
+        'cannot evaluate record.json.net * record.json.line2 + …: the record has no "net"',
+      ],
+      [
+        'cannot evaluate record.json.rates[record.json.name]: the record has no "Ada"',
+        "cannot evaluate record.json.rates[record.json.name]: the record has no …",
+      ],
+      [`bad row "the column 'Ada' of Rome"`, "bad row …"],
       ["not JSON", "not JSON"],
       ["", ""],
     ] as const

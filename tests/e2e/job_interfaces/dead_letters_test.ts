@@ -82,9 +82,15 @@ Deno.test("the commands of dead letters serve those of jobs", (test) =>
         assert.equal((await statusOf("keyed")).replays_waiting, 0);
       });
 
-      await test.step("a record that fails again gets a new number", async () => {
+      await test.step("a record that fails again gets a new number, which no earlier mark names", async () => {
+        const request = { pipeline_id: "sale", count_only: true };
+        const { mark } = await node.call(PROTOS.admin.SearchDeadRecords, request);
         const { code, stdout, stderr } = await cli("dead replay sale sale/0/1");
         assert.deepEqual([code, stdout], [1, "1 record replayed, 1 failed again\n"], stderr);
+        await assert.rejects(
+          node.call(PROTOS.admin.DiscardMatchingDeadRecords, { pipeline_id: "sale", after: mark }),
+          /3 dead letters were shown, 2 match now/,
+        );
         const listed = (await cli("dead list sale")).stdout.match(/^sale\S+/gm);
         assert.deepEqual(listed, ["sale/0/2", "sale/0/3", "sale/0/4"]);
       });

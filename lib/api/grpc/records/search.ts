@@ -4,6 +4,7 @@ import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/r
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import { type MethodRegistrar, singleChunk } from "../rpc/method_registrar.ts";
 import { checkId, checkName, checkPageSize, RequestErrors } from "../rpc/validation.ts";
+import { isMarked, MarkedDeadLetters, type SearchPart } from "./marked_dead_letters.ts";
 
 /** Finds records on all nodes. */
 export type SearchAccess = Pick<ClusterSearch, "searchDeadLetters" | "listWaitingRecords">;
@@ -35,9 +36,17 @@ export function addSearch(
         ...(request.committed && { needsCommit: true as const }),
       };
       const query = { action, filter, where };
-      return singleChunk(
-        await search.searchDeadLetters(query, after, limit || maxLimit, { signal }),
-      );
+      const isList = action === "list";
+      if (isList ? !request.count_only : !isMarked(after)) {
+        return singleChunk(
+          await search.searchDeadLetters(query, after, limit || maxLimit, { signal }),
+        );
+      }
+      const searchPart: SearchPart = async (...part) =>
+        method.responseDeserialize(await search.searchDeadLetters(...part, { signal }));
+      const marked = new MarkedDeadLetters(searchPart, query);
+      const part = await (isList ? marked.count(after) : marked.change(after, limit || maxLimit));
+      return singleChunk(method.responseSerialize(part));
     });
   }
 

@@ -20,6 +20,8 @@ type DeadLetters = {
   readonly reason?: string | undefined;
   readonly where?: string | undefined;
   readonly ids?: readonly string[] | undefined;
+  readonly mark?: string | undefined;
+  readonly force?: boolean | undefined;
 };
 
 export const COMMANDS = {
@@ -119,12 +121,14 @@ function cutover({ id, strict, accept = [] }: Cutover, ...flags: readonly string
   return command("cutover", id, ...flags, ...(strict ? ["--strict"] : []), ...accepted);
 }
 
-function selection({ pipeline_id, stage_id, ids = [], reason, where }: DeadLetters): string[] {
+function selection(letters: DeadLetters): string[] {
+  const { pipeline_id, stage_id, ids = [], mark, reason, where, force } = letters;
   return [
     pipeline_id,
-    ...(stage_id === undefined ? [] : [stage_id]),
-    ...ids,
+    ...(stage_id ? [stage_id] : []),
+    ...(mark === undefined ? ids : [mark]),
     ...flag("reason", reason),
     ...flag("where", where),
+    ...(force ? ["--force"] : []),
   ];
 }

@@ -43,13 +43,10 @@ export function checkComplete(
   { ids }: Selection,
   count: number,
   unreachable: ReadonlySet<string>,
-  access: "read" | "change" = "read",
 ): void {
   if (unreachable.size === 0 || (ids.length > 0 && count >= ids.length)) return;
   const nodes = [...unreachable].join(", ");
-  const effect = access === "read"
-    ? "are included only as far as other nodes have copies"
-    : 'are left out until it is back, or removed with "cluster remove"';
+  const effect = "are included only as far as other nodes have copies";
   throw new CommandError(`node ${nodes} does not respond; its dead letters ${effect}`);
 }
 

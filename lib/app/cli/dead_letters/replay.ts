@@ -1,8 +1,14 @@
 import { status as Code } from "@grpc/grpc-js";
 import type { ReplayDeadRecordsRequest } from "../../../../proto/gen/conveyor_etl/router/ReplayDeadRecordsRequest.ts";
-import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
-import type { JobStatus__Output } from "../../../../proto/gen/conveyor_etl/job/JobStatus.ts";
-import { findJob } from "../../../api/operations/find_job.ts";
+import {
+  addPart,
+  type ChangeTally,
+  describeChange,
+  findBlockage,
+  NO_DISCARDS,
+  pollReplay,
+  startReplay,
+} from "../../../api/operations/mod.ts";
 import { CLI_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
@@ -10,28 +16,15 @@ import { CallError, type ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
 import { formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
-import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
+import { findPipeline } from "../pipelines/pipelines.ts";
 import { ProgressLine } from "../output/progress.ts";
 import { awaitJobReplay } from "./job_replay.ts";
 import type { Search } from "./search.ts";
 
-export type ReplayResult = {
-  readonly replayed: number;
-  /** Dead letters again. */
-  readonly failed: number;
-  /** Not finished, because a stage is blocked. */
-  readonly waiting: number;
-  /** Why records wait. */
-  readonly blockedBy: string;
-  /** Nodes that did not respond; their dead letters stay. */
-  readonly unreachable: ReadonlySet<string>;
-};
-
 /** Replays dead letters in parts, so that it can be stopped, and waits for what becomes of them. */
 export class Replay {
   readonly #progress: ProgressLine;
-  readonly #unreachable = new Set<string>();
-  #replayed = 0;
+  #tally: ChangeTally = NO_DISCARDS;
 
   constructor(
     private readonly client: ClusterClient,
@@ -46,40 +39,29 @@ export class Replay {
   async run(
     requests: readonly ReplayDeadRecordsRequest[],
     total: number | undefined,
-  ): Promise<ReplayResult> {
+  ): Promise<ChangeTally> {
+    const { client, pipelineId, io } = this;
     try {
-      const job = (await findJob(this.client, this.pipelineId))?.status;
-      if (job) return await this.#replayJob(job, requests, total);
-      const before = await this.#status();
-      const records = total ?? Object.values(before.stage_statuses)
-        .reduce((sum, { records_dead }) => sum + Number(records_dead), 0);
-      for (const request of requests) await this.#send(request, records);
-      return await this.#wait(Number(before.ledger?.replays_failed ?? 0));
+      const isForced = requests.some(({ force }) => force);
+      const { tally, job, deadLetterCount } = await startReplay(client, pipelineId, isForced);
+      this.#tally = tally;
+      for (const request of requests) await this.#send(request, total ?? deadLetterCount);
+      if (job === undefined) return await this.#wait();
+      this.#progress.clear();
+      const failed = this.#tally.count === 0 ? 0 : await awaitJobReplay(client, job, io);
+      return { ...this.#tally, state: "replayed", failed };
     } finally {
       this.#progress.clear();
     }
   }
 
-  async #replayJob(
-    before: JobStatus__Output,
-    requests: readonly ReplayDeadRecordsRequest[],
-    total: number | undefined,
-  ): Promise<ReplayResult> {
-    for (const request of requests) await this.#send(request, total ?? before.dead_letters);
-    const replayed = this.#replayed;
-    this.#progress.clear();
-    const failed = replayed === 0 ? 0 : await awaitJobReplay(this.client, before, this.io);
-    return { replayed, failed, waiting: 0, blockedBy: "", unreachable: this.#unreachable };
-  }
-
   async #send(request: ReplayDeadRecordsRequest, total: number): Promise<void> {
-    let after = "";
+    let { after = "" } = request;
     for (let failedPolls = 0;;) {
       const part = { ...request, limit: CLI_LIMITS.replayedRecords, after };
       try {
         const { replayed, next, unreachable_nodes } = await this.#call(part, total);
-        this.#replayed += Number(replayed);
-        for (const id of unreachable_nodes) this.#unreachable.add(id);
+        this.#tally = addPart(this.#tally, Number(replayed), unreachable_nodes);
         if (next === "") return;
         [after, failedPolls] = [next, 0];
       } catch (error) {
@@ -96,7 +78,7 @@ export class Replay {
       const response = await this.search.call(this.client, "requeued", part);
       return { ...response, replayed: response.matched };
     }
-    this.#progress.show(`${this.#replayed} of ${formatCount(total, "record")} requeued`);
+    this.#progress.show(`${this.#tally.count} of ${formatCount(total, "record")} requeued`);
     return await this.client.call(loadProtos().admin.ReplayDeadRecords, part);
   }
 
@@ -104,68 +86,19 @@ export class Replay {
   async #explain(error: unknown): Promise<unknown> {
     if (!(error instanceof CommandError)) return error;
     const isFull = error instanceof CallError && error.code === Code.RESOURCE_EXHAUSTED;
-    const blockage = isFull ? findBlockage(await this.#status()) : "";
-    const done = this.#replayed > 0 ? `${formatCount(this.#replayed, "record")} replayed; ` : "";
+    const status = isFull && (await findPipeline(this.client, this.pipelineId))?.status;
+    const blockage = status ? findBlockage(status) : "";
+    const { count } = this.#tally;
+    const done = count > 0 ? `${formatCount(count, "record")} replayed; ` : "";
     return new CommandError(`${done}${error.message}${blockage && `; ${blockage}`}`);
   }
 
-  async #wait(failedBefore: number): Promise<ReplayResult> {
-    let [polls, leastWaiting] = [0, Infinity];
-    for (;;) {
-      const status = await this.#status();
-      const waiting = Number(status.ledger?.replays_waiting ?? 0);
-      const failed = Number(status.ledger?.replays_failed ?? 0) - failedBefore;
-      const blockedBy = findBlockage(status);
-      // The counts omit these nodes, so they would read as if all records were delivered.
-      const silent = status.ledger?.unreachable_nodes.find((id) => !this.#unreachable.has(id));
-      // A sink that fails whole calls is blocked again and again, while its records use up their retries.
-      const isMoving = silent === undefined && (blockedBy === "" || waiting < leastWaiting);
-      if (silent === undefined) leastWaiting = Math.min(leastWaiting, waiting);
-      polls = isMoving ? 0 : polls + 1;
-      const isStuck = polls >= CLI_LIMITS.blockedPolls;
-      if (silent !== undefined && isStuck) {
-        throw new CommandError(
-          `${
-            formatCount(this.#replayed, "record")
-          } requeued, outcome unknown: node ${silent} does ` +
-            "not respond; check with `dead list` when it is back",
-        );
-      }
-      if (this.#replayed === 0 || (waiting === 0 && silent === undefined) || isStuck) {
-        return {
-          replayed: this.#replayed,
-          failed: Math.max(0, failed),
-          waiting,
-          blockedBy: waiting > 0 ? blockedBy : "",
-          unreachable: this.#unreachable,
-        };
-      }
-      this.#progress.show(`${formatCount(this.#replayed, "record")} requeued, ${waiting} waiting`);
+  async #wait(): Promise<ChangeTally> {
+    for (let tally = this.#tally;;) {
+      tally = await pollReplay(this.client, this.pipelineId, tally);
+      if (tally.state === "replayed") return tally;
+      this.#progress.show(`${describeChange(tally).result}, ${tally.waiting} waiting`);
       await sleep(this.io.timers, CLI_LIMITS.statusPollMs);
     }
   }
-
-  async #status(): Promise<PipelineStatus__Output> {
-    const found = await findPipeline(this.client, this.pipelineId);
-    if (!found?.status) throw pipelineNotFound(this.pipelineId);
-    return found.status;
-  }
-}
-
-export async function findOverwriteHazard(
-  client: ClusterClient,
-  pipelineId: string,
-): Promise<string | undefined> {
-  const { config } = await findPipeline(client, pipelineId) ?? {};
-  const { parsePipelineConfig } = await import("../../../api/grpc/pipelines/requests.ts");
-  const { findReplayHazard } = await import("../../../engine/catalog/mod.ts");
-  const spec = config && parsePipelineConfig(config);
-  return spec ? findReplayHazard(spec) : undefined;
-}
-
-function findBlockage({ stage_statuses }: PipelineStatus__Output): string {
-  const [blocked] = Object.entries(stage_statuses).filter(([, { blocked_by }]) =>
-    blocked_by !== ""
-  );
-  return blocked === undefined ? "" : `${blocked[0]}: ${blocked[1].blocked_by}`;
 }

@@ -14,7 +14,7 @@ const METHODS = {
   discarded: "DiscardMatchingDeadRecords",
 } as const;
 
-/** The calls of a command with `--where`, and their progress. */
+/** The calls of a command with `--where` or a mark, and their progress. */
 export class Search {
   readonly #report = new SearchReport();
   readonly #progress: ProgressLine;

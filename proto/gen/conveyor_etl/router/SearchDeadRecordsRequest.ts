@@ -8,7 +8,7 @@ export interface SearchDeadRecordsRequest {
    */
   "reason"?: string;
   /**
-   * CEL expression on `record`; required.
+   * CEL expression on `record`; required, except with `count_only` or a mark.
    */
   "where"?: string;
   /**
@@ -16,7 +16,8 @@ export interface SearchDeadRecordsRequest {
    */
   "limit"?: number;
   /**
-   * `next` of the previous response.
+   * `next` of the previous response. A replay or discard can start with a `mark`: it then leaves
+   * newer dead letters, and fails with ABORTED if those of the mark have changed.
    */
   "after"?: string;
   /**
@@ -24,6 +25,10 @@ export interface SearchDeadRecordsRequest {
    */
   "force"?: boolean;
   "committed"?: boolean;
+  /**
+   * SearchDeadRecords returns no records, and a `mark` at the end.
+   */
+  "count_only"?: boolean;
 }
 
 export interface SearchDeadRecordsRequest__Output {
@@ -34,7 +39,7 @@ export interface SearchDeadRecordsRequest__Output {
    */
   "reason": string;
   /**
-   * CEL expression on `record`; required.
+   * CEL expression on `record`; required, except with `count_only` or a mark.
    */
   "where": string;
   /**
@@ -42,7 +47,8 @@ export interface SearchDeadRecordsRequest__Output {
    */
   "limit": number;
   /**
-   * `next` of the previous response.
+   * `next` of the previous response. A replay or discard can start with a `mark`: it then leaves
+   * newer dead letters, and fails with ABORTED if those of the mark have changed.
    */
   "after": string;
   /**
@@ -50,4 +56,8 @@ export interface SearchDeadRecordsRequest__Output {
    */
   "force": boolean;
   "committed": boolean;
+  /**
+   * SearchDeadRecords returns no records, and a `mark` at the end.
+   */
+  "count_only": boolean;
 }

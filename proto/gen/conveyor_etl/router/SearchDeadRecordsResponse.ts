@@ -28,6 +28,10 @@ export interface SearchDeadRecordsResponse {
    * Nodes that did not respond. Their dead letters are searched as far as there are copies, and stay.
    */
   "unreachable_nodes"?: (number | string | Long)[];
+  /**
+   * Names the dead letters that were counted; only in the last response to `count_only`.
+   */
+  "mark"?: string;
 }
 
 export interface SearchDeadRecordsResponse__Output {
@@ -48,4 +52,8 @@ export interface SearchDeadRecordsResponse__Output {
    * Nodes that did not respond. Their dead letters are searched as far as there are copies, and stay.
    */
   "unreachable_nodes": (string)[];
+  /**
+   * Names the dead letters that were counted; only in the last response to `count_only`.
+   */
+  "mark": string;
 }

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { PERMISSIONS } from "../../../table/mod.ts";
 import { COMMANDS } from "../commands.ts";
 import type { Route } from "../route.ts";
-import { next, page, unreachable } from "../schemas/common.ts";
+import { count, next, page, unreachable } from "../schemas/common.ts";
 import * as letters from "../schemas/dead_letters.ts";
 
 const { admin } = PERMISSIONS;
@@ -36,12 +36,27 @@ export const DEAD_LETTER_ROUTES = {
     input: z.object({ pipeline_id: z.string(), id: z.string(), stage_id: z.string().optional() }),
     output: letters.deadLetter,
   },
+  "GET /api/dead-letters/count": {
+    summary: "Count dead letters, and mark them for a replay or discard",
+    roles: admin.SearchDeadRecords.roles,
+    input: letters.deadLetterSearch.partial({ where: true }),
+    output: letters.searchProgress.extend({
+      count: count.describe("Those of this part"),
+      mark: z.string().nullable().describe("Names all that were counted; in the last response"),
+    }),
+  },
   "POST /api/dead-letters/replay": {
     summary: "Deliver dead letters again, also with corrected payloads",
     roles: admin.ReplayDeadRecords.roles,
     input: letters.replayRequest,
     output: letters.replayResponse,
     command: COMMANDS.replayDeadLetters,
+  },
+  "POST /api/dead-letters/outcome": {
+    summary: "Get the outcome of a replay; repeat it while the state is `requeued`",
+    roles: admin.GetPipeline.roles,
+    input: z.object({ pipeline_id: z.string(), tally: letters.changeResult.shape.tally }),
+    output: letters.changeResult,
   },
   "POST /api/dead-letters/discard": {
     summary: "Delete dead letters",
@@ -60,15 +75,15 @@ export const DEAD_LETTER_ROUTES = {
   "POST /api/dead-letters/replay-matching": {
     summary: "Deliver the dead letters again for which an expression is true",
     roles: admin.ReplayMatchingDeadRecords.roles,
-    input: letters.deadLetterSearch.extend(letters.replayOptions),
-    output: letters.searchProgress.extend({ replayed: letters.replayResponse.shape.replayed }),
+    input: letters.matchingSelection.extend(letters.replayOptions),
+    output: letters.replayResponse.extend(letters.searchProgress.shape),
     command: COMMANDS.replayDeadLetters,
   },
   "POST /api/dead-letters/discard-matching": {
     summary: "Delete the dead letters for which an expression is true",
     roles: admin.DiscardMatchingDeadRecords.roles,
-    input: letters.deadLetterSearch,
-    output: letters.searchProgress.extend({ discarded: letters.discardResponse.shape.discarded }),
+    input: letters.matchingSelection,
+    output: letters.discardResponse.extend(letters.searchProgress.shape),
     command: COMMANDS.discardDeadLetters,
   },
 } as const satisfies Record<string, Route>;

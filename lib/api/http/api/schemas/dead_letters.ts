@@ -33,12 +33,34 @@ export const deadLetterFilter = {
     .describe("Refused; see the routes for searches"),
 };
 
+const start = page.after.describe(
+  "`next` of the previous response; at first, the `mark` of a count, to change only what it has counted",
+);
+
+const tally = z.object({
+  state: z.enum(["discarded", "requested", "requeued", "replayed"]),
+  count,
+  failed: count,
+  waiting: count,
+  blocked_by: z.string(),
+  unreachable_nodes: unreachable,
+  failed_before: count,
+  stalled_polls: count,
+}).describe("The sum of all parts so far; pass it on to the next request");
+
+export const changeResult = z.object({
+  tally,
+  message: z.string().describe("What has happened so far, in words"),
+});
+
 export const deadLetterSearch = z.object({
   pipeline_id: z.string(),
   ...stageAndReason,
   where: z.string().describe("CEL expression on `record`"),
   after: page.after,
 });
+
+export const matchingSelection = deadLetterSearch.extend({ after: start, tally: tally.optional() });
 
 /** Each request searches a part, so that the client can show progress and stop. */
 export const searchProgress = z.object({
@@ -61,12 +83,16 @@ export const deadLetterSelection = z.object({
   pipeline_id: z.string(),
   ...deadLetterFilter,
   ids: z.array(z.string()).min(1).optional(),
-  after: page.after,
+  failed_at: time.optional().describe("Fail unless each id names a dead letter with this time"),
+  after: start,
+  tally: tally.optional(),
 });
 
 export const replayOptions = {
   force: z.boolean().optional()
-    .describe("Also if the steps before their stage and from it on were both edited"),
+    .describe(
+      "Also into a sink with a key, and after edits both before their stage and from it on",
+    ),
   committed: z.boolean().optional()
     .describe("In a cluster, only those that the committed offset has passed"),
 };
@@ -81,12 +107,12 @@ export const replayRequest = deadLetterSelection.extend({
 const progress = (name: string) =>
   next.describe(`Repeat the request with it as \`after\` until it is null: then all are ${name}`);
 
-export const replayResponse = z.object({
+export const replayResponse = changeResult.extend({
   replayed: count,
   next: progress("replayed"),
   unreachable_nodes: unreachable,
 });
-export const discardResponse = z.object({
+export const discardResponse = changeResult.extend({
   discarded: count,
   next: progress("discarded"),
   unreachable_nodes: unreachable,

@@ -1,21 +1,21 @@
 import type { JSX } from "preact";
 import type { SearchCounts } from "../../../http/api/contract.ts";
 import { formatCount, plural } from "../format.ts";
-import { toExpression } from "../search_words.ts";
+import { isExpression, toExpression } from "../search_words.ts";
 import { query, setQuery } from "../state/address.ts";
 
 /** The expression that selects records; undefined for all. */
 export function whereInAddress(): string | undefined {
-  return query.value.get("where") ?? undefined;
+  const text = query.value.get("where");
+  return text ? toExpression(text) : undefined;
 }
 
-/** A field for words or an expression, which goes into the address when it is submitted. */
+/** A field for text or an expression, which goes into the address when it is submitted. */
 export function WhereForm({ onSearch }: { readonly onSearch?: () => void }): JSX.Element {
-  const where = whereInAddress();
+  const where = query.value.get("where") ?? undefined;
   const search = (text: string) => {
-    const expression = toExpression(text.trim());
-    setQuery({ where: expression, id: undefined, record: undefined });
-    if (expression === where) onSearch?.();
+    setQuery({ where: text.trim(), id: undefined, record: undefined });
+    if (text.trim() === where) onSearch?.();
   };
   return (
     <form
@@ -32,7 +32,7 @@ export function WhereForm({ onSearch }: { readonly onSearch?: () => void }): JSX
           key={where}
           name="where"
           type="search"
-          placeholder="record.json.id == 17"
+          placeholder="Text, or an expression such as record.json.id == 17"
           aria-keyshortcuts="/"
           autocomplete="off"
           autocapitalize="off"
@@ -43,6 +43,13 @@ export function WhereForm({ onSearch }: { readonly onSearch?: () => void }): JSX
       <button type="submit" class="btn">Search</button>
       {where !== undefined && (
         <button type="button" class="btn" onClick={() => search("")}>Clear</button>
+      )}
+      {where !== undefined && (
+        <small class="muted">
+          {isExpression(where)
+            ? "Read as an expression. To search for text, put it in double quotes."
+            : "Read as text in the payload, in any letter case."}
+        </small>
       )}
     </form>
   );

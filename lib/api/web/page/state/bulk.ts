@@ -1,32 +1,40 @@
-/** Replays and discards many dead letters, page by page, with progress. */
-import { signal } from "@preact/signals";
-import type { Input } from "../../../http/api/contract.ts";
+/** Replays and discards dead letters part by part, and waits for the outcome of a replay. */
+import { computed, signal } from "@preact/signals";
+import type { Input, Output } from "../../../http/api/contract.ts";
 import { call } from "../api/client.ts";
 import { messageOf } from "../api/errors.ts";
-import { formatCount, formatUnreachable, plural } from "../format.ts";
 import { report } from "./actions.ts";
-import { addCounts, NO_COUNTS } from "./search_counts.ts";
 
-export type BulkKind = "replay" | "discard";
+export type ChangeKind = "replay" | "discard";
 
-type Selection = Omit<Input<"POST /api/dead-letters/discard-matching">, "where"> & {
-  readonly where?: string | undefined;
+export type Change = {
+  readonly kind: ChangeKind;
+  /** `after` is the mark of the dead letters, unless it names one by its id. */
+  readonly request: Omit<Input<"POST /api/dead-letters/replay">, "where"> & {
+    readonly where?: string | undefined;
+  };
+  readonly total: number;
 };
 
-export type Bulk = {
-  readonly kind: BulkKind;
-  readonly pipelineId: string;
-  readonly total: number;
-  readonly done: number;
-  /** With an expression. */
-  readonly searched?: number | undefined;
+type Result = Output<"POST /api/dead-letters/outcome">;
+type Part = Result & { readonly next: string | null };
+
+export type Bulk = Change & {
+  readonly result?: Result;
+  /** Whether the outcome was not known at once. */
+  readonly isWaiting?: boolean;
   readonly error?: string;
 };
+
+/** As that of the commands: the node takes a replay for blocked after a number of polls. */
+const POLL_MS = 500;
 
 /** It goes on while other pages are shown. */
 export const bulk = signal<Bulk | undefined>(undefined);
 
-/** Counts what was replayed or discarded, so that lists are loaded again. */
+export const isBusy = computed(() => bulk.value !== undefined && bulk.value.error === undefined);
+
+/** Counts the parts that were replayed or discarded, so that lists are loaded again. */
 export const finishedCount = signal(0);
 
 let isCancelled = false;
@@ -35,56 +43,55 @@ export function cancelBulk(): void {
   isCancelled = true;
 }
 
-const DONE = { replay: "replayed", discard: "discarded" } as const;
-
-export async function runBulk(
-  kind: BulkKind,
-  selection: Selection,
-  total: number,
-  command: string,
-): Promise<void> {
-  const { where, ...filter } = selection;
-  const { pipeline_id: pipelineId } = filter;
-  let counts = where === undefined ? undefined : NO_COUNTS;
-  let done = 0;
-  let after: string | undefined;
-  const unreachable = new Set<number>();
+/** Resolves once a dead letter has changed, and reports the result later. Throws if none has. */
+export async function startChange(change: Change, command: string): Promise<void> {
+  if (isBusy.value) throw new Error("another replay or discard has not ended");
   isCancelled = false;
-  bulk.value = { kind, pipelineId, total, done };
+  bulk.value = change;
   try {
-    do {
-      const page = { ...filter, after };
-      const matching = where === undefined
-        ? undefined
-        : await call(`POST /api/dead-letters/${kind}-matching`, { ...page, where });
-      const result = matching ?? await call(`POST /api/dead-letters/${kind}`, page);
-      counts &&= addCounts(counts, matching?.search);
-      done += "replayed" in result ? result.replayed : result.discarded;
-      for (const id of result.unreachable_nodes) unreachable.add(id);
-      after = result.next ?? undefined;
-      bulk.value = {
-        kind,
-        pipelineId,
-        total: Math.max(total, done),
-        done,
-        searched: counts?.searched,
-      };
-      finishedCount.value++;
-    } while (after !== undefined && !isCancelled);
-    bulk.value = undefined;
-    const rest = isCancelled && after !== undefined
-      ? "; the others are kept"
-      : unreachable.size > 0
-      ? `. ${formatUnreachable([...unreachable])}: dead letters there are kept`
-      : "";
-    const failed = counts?.failed
-      ? `. The expression failed for ${formatCount(counts.failed)}, which are kept`
-      : "";
-    report(
-      `${plural(done, "dead letter")} of ${pipelineId} ${DONE[kind]}${rest}${failed}`,
-      command,
-    );
+    let part = await sendPart(change);
+    while (part.tally.count === 0 && part.next !== null) part = await sendPart(change, part);
+    if (part.tally.count === 0) throw new Error(part.message);
+    void finish(change, part, command);
   } catch (error) {
-    bulk.value = { kind, pipelineId, total, done, error: messageOf(error) };
+    bulk.value = undefined;
+    finishedCount.value++;
+    throw error;
   }
+}
+
+async function finish(change: Change, first: Part, command: string): Promise<void> {
+  let part = first;
+  const show = (state: Partial<Bulk>): void =>
+    void (bulk.value = { ...change, result: part, ...state });
+  try {
+    while (part.next !== null && !isCancelled) {
+      show({});
+      finishedCount.value++;
+      part = await sendPart(change, part);
+    }
+    const { pipeline_id } = change.request;
+    for (let polls = 0; part.tally.state === "requeued" && !isCancelled; polls++) {
+      show({ isWaiting: polls > 1 });
+      if (polls > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      const outcome = await call("POST /api/dead-letters/outcome", {
+        pipeline_id,
+        tally: part.tally,
+      });
+      part = { ...part, ...outcome };
+    }
+    bulk.value = undefined;
+    report(part.message + (part.next === null ? "" : "; the others are kept"), command);
+  } catch (error) {
+    show({ error: messageOf(error) });
+  }
+  finishedCount.value++;
+}
+
+function sendPart({ kind, request }: Change, previous?: Part): Promise<Part> {
+  const { where, ...selection } = request;
+  const part = { ...selection, after: previous?.next ?? request.after, tally: previous?.tally };
+  return where === undefined
+    ? call(`POST /api/dead-letters/${kind}`, part)
+    : call(`POST /api/dead-letters/${kind}-matching`, { ...part, where });
 }

@@ -1,5 +1,13 @@
 import type { DeadRecord__Output } from "../../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
+import {
+  addPart,
+  type ChangeTally,
+  describeChange,
+  findDeadLetters,
+  formatDeadLetterIds,
+  NO_DISCARDS,
+} from "../../../../api/operations/mod.ts";
 import { CLI_LIMITS } from "../../../../base/mod.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
@@ -12,7 +20,7 @@ import {
   checkFound,
   readDeadLetters,
 } from "../../dead_letters/read_dead_letters.ts";
-import { findOverwriteHazard, Replay } from "../../dead_letters/replay.ts";
+import { Replay } from "../../dead_letters/replay.ts";
 import { Search } from "../../dead_letters/search.ts";
 import { type Selection, selectionOf } from "../../dead_letters/selection.ts";
 import { showDeadLetter } from "../../dead_letters/show_dead_letter.ts";
@@ -23,7 +31,6 @@ import { printResult } from "../../output/output.ts";
 import { formatTable } from "../../output/table.ts";
 import { formatBytes } from "../../records/payload.ts";
 import { whereOf } from "../../records/search_report.ts";
-import { findDeadLetters, formatDeadLetterIds } from "../../../../api/operations/mod.ts";
 
 /** `dead export` has all of them. */
 const MAX_LISTED = 1_000;
@@ -62,14 +69,18 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   if (where !== undefined && (selection.ids.length > 0 || invocation.from !== undefined)) {
     throw new UsageError("--where: cannot be combined with an ID or --from");
   }
-  const search = where === undefined ? undefined : new Search(where, io);
+  const isChange = action === replay || action === discard;
+  const { mark } = selection;
+  if (mark && (!isChange || selection.ids.length > 0 || invocation.from !== undefined)) {
+    throw new UsageError("MARK: is for dead replay and dead discard, without an ID or --from");
+  }
+  const search = (where ?? mark) === undefined ? undefined : new Search(where ?? "", io);
   try {
     const code = await withClient(
       invocation.servers,
       io,
       (client) => action(client, { ...selection, search }, invocation, io),
     );
-    const isChange = action === replay || action === discard;
     return isChange && search?.hasFailedForAll ? EXIT.failure : code;
   } finally {
     search?.printWarnings();
@@ -187,24 +198,11 @@ async function replay(
     : batchCorrections(selection, corrections);
   const expected = corrections?.length ?? (ids.length > 0 ? ids.length : undefined);
   const { force, committed } = invocation;
-  const hazard = force ? undefined : await findOverwriteHazard(client, pipeline_id);
-  if (hazard !== undefined) {
-    throw new CommandError(
-      `${hazard}; discard the dead letters whose key has had a later record, then add --force`,
-    );
-  }
-  const result = await new Replay(client, pipeline_id, io, selection.search)
+  const tally = await new Replay(client, pipeline_id, io, selection.search)
     .run(requests.map((request) => ({ ...request, force, committed })), expected);
-  const { replayed, failed, waiting, blockedBy, unreachable } = result;
+  const { count: replayed, failed, waiting } = tally;
   const isMissing = expected !== undefined && replayed < expected;
-  if (unreachable.size === 0) await checkFound(client, selection, replayed);
-  const data = { pipeline_id, replayed, failed, waiting, ...selection.search?.data };
-  printResult(io, invocation, data, () => {
-    const failure = failed > 0 ? `, ${failed} failed again` : "";
-    return `${formatCount(replayed, "record")} replayed${failure}`;
-  });
-  if (waiting > 0) io.err(`${formatCount(waiting, "record")} waiting for ${blockedBy}\n`);
-  checkComplete(selection, replayed, unreachable, "change");
+  await printChange(client, selection, tally, { replayed, failed, waiting }, invocation, io);
   if (isMissing) {
     throw new CommandError(`${formatCount(expected - replayed, "record")} not found`);
   }
@@ -214,7 +212,7 @@ async function replay(
 /** Throws if an id names several records. */
 async function requestFor(client: ClusterClient, selection: Selection) {
   const { exact } = await findDeadLetters(client, selection);
-  return { ...selection, ...exact };
+  return { ...selection, ...exact, after: selection.mark ?? "" };
 }
 
 function pipelineOf(corrections: readonly Correction[] = []): string {
@@ -242,20 +240,34 @@ async function discard(
   const request = await requestFor(client, selection);
   const { search } = selection;
   const limit = CLI_LIMITS.replayedRecords;
-  const unreachable = new Set<string>();
-  let count = 0;
-  let after = "";
+  let tally = NO_DISCARDS;
+  let { after } = request;
   do {
     const part = search === undefined
       ? await client.call(DiscardDeadRecords, { ...request, limit, after })
       : await search.call(client, "discarded", { ...request, after });
-    count += Number("matched" in part ? part.matched : part.discarded);
-    for (const id of part.unreachable_nodes) unreachable.add(id);
+    const count = Number("matched" in part ? part.matched : part.discarded);
+    tally = addPart(tally, count, part.unreachable_nodes);
     after = part.next;
   } while (after !== "");
-  if (unreachable.size === 0) await checkFound(client, selection, count);
-  const data = { pipeline_id: selection.pipeline_id, discarded: count, ...search?.data };
-  printResult(io, invocation, data, () => `${formatCount(count, "record")} discarded`);
-  checkComplete(selection, count, unreachable, "change");
+  await printChange(client, selection, tally, { discarded: tally.count }, invocation, io);
   return EXIT.ok;
+}
+
+/** Throws CommandError if nodes did not respond, unless all selected dead letters were found on others. */
+async function printChange(
+  client: ClusterClient,
+  selection: Selection,
+  tally: ChangeTally,
+  counts: Readonly<Record<string, number>>,
+  invocation: Invocation,
+  io: Io,
+): Promise<void> {
+  const { pipeline_id, ids, search } = selection;
+  const { result, waiting, absent } = describeChange(tally);
+  if (absent === "") await checkFound(client, selection, tally.count);
+  printResult(io, invocation, { pipeline_id, ...counts, ...search?.data }, () => result);
+  if (waiting !== "") io.err(`${waiting}\n`);
+  const isAllFound = ids.length > 0 && tally.count >= ids.length;
+  if (absent !== "" && !isAllFound) throw new CommandError(absent);
 }

@@ -1,34 +1,46 @@
 import type { JSX } from "preact";
-import { COMMANDS } from "../../../../http/api/commands.ts";
+import { useEffect, useState } from "preact/hooks";
 import type { DeadLetterReason } from "../../../../http/api/contract.ts";
+import { messageOf } from "../../api/errors.ts";
 import { WhereForm } from "../../components/where.tsx";
-import { formatCount, plural } from "../../format.ts";
-import { type Action, ask } from "../../state/actions.ts";
+import { formatCount } from "../../format.ts";
+import { ask } from "../../state/actions.ts";
 import { setQuery } from "../../state/address.ts";
-import { bulk, type BulkKind, runBulk } from "../../state/bulk.ts";
-import { canChange } from "../../state/session.ts";
+import { type ChangeKind, isBusy } from "../../state/bulk.ts";
+import { prepareBulkAction } from "./actions.ts";
+import { correctedLetters } from "./corrections.ts";
 import { SearchProgress } from "./search_progress.tsx";
-import { type Choice, choicesOf, countOf, select, type Selection } from "./selection.ts";
+import {
+  type Choice,
+  choicesOf,
+  countOf,
+  hasUnread,
+  linkTo,
+  select,
+  type Selection,
+} from "./selection.ts";
 import type { Search } from "./use_search.ts";
 
 type Props = {
   readonly reasons: readonly DeadLetterReason[];
-  readonly pipeline: string;
-  readonly selected: Selection;
+  readonly selected: Selection & { readonly pipeline: string };
   readonly search: Search | undefined;
+  /** How many are selected, as far as that is known. */
+  readonly count: number;
+  readonly isPartial: boolean;
 };
 
 /** Chooses dead letters, and replays or discards all that are chosen. */
-export function Filters({ reasons, pipeline, selected, search }: Props): JSX.Element {
-  const { stage, reason } = selected;
+export function Filters({ reasons, selected, search, count, isPartial }: Props): JSX.Element {
+  const { pipeline, stage, reason } = selected;
   const ofPipeline = select(reasons, { pipeline });
-  const count = search?.letters.length ?? countOf(select(ofPipeline, { stage, reason }));
-  const isPartial = search !== undefined
-    ? search.state !== "finished"
-    : reason !== undefined && select(ofPipeline, { stage, reason: "" }).length > 0;
-  const bound = isPartial && count > 0 ? "at least " : "";
-  const amount = count > 0 || !isPartial ? ` ${bound}${formatCount(count)}` : "";
-  const isIdle = bulk.value === undefined && count > 0;
+  const ofStage = select(ofPipeline, { stage });
+  const amount = count > 0 || !isPartial
+    ? ` ${isPartial ? "at least " : ""}${formatCount(count)}`
+    : "";
+  const { counting, error, start } = useQuestion(selected);
+  const corrected = correctedLetters.value.filter(({ pipeline_id }) => pipeline_id === pipeline);
+  const isIdle = !isBusy.value && counting === undefined && corrected.length === 0 && count > 0;
   return (
     <section class="panel filters" aria-label="Filter">
       <header>
@@ -36,7 +48,8 @@ export function Filters({ reasons, pipeline, selected, search }: Props): JSX.Ele
           label="Pipeline or job"
           value={pipeline}
           choices={choicesOf(reasons, "pipeline_id")}
-          onChange={(value) => setQuery({ pipeline: value, at: undefined, reason: undefined })}
+          onChange={(value) =>
+            setQuery({ pipeline: value, at: undefined, reason: undefined, id: undefined })}
         />
         <Choose
           label="Stage"
@@ -50,36 +63,60 @@ export function Filters({ reasons, pipeline, selected, search }: Props): JSX.Ele
           class="long"
           value={reason}
           all="All reasons"
-          choices={choicesOf(select(ofPipeline, { stage }), "reason")}
+          choices={choicesOf(ofStage, "reason")}
+          isPartial={hasUnread(ofStage)}
           onChange={(value) => setQuery({ reason: value, id: undefined })}
         />
-        {canChange.value && (
-          <div class="row push">
-            <button
-              type="button"
-              class="btn risk"
-              disabled={!isIdle}
-              onClick={() => ask(bulkAction("discard", { ...selected, pipeline }, count, bound))}
-            >
-              Discard{amount}…
-            </button>
-            <button
-              type="button"
-              class="btn"
-              disabled={!isIdle}
-              onClick={() => ask(bulkAction("replay", { ...selected, pipeline }, count, bound))}
-            >
-              Replay{amount}…
-            </button>
-          </div>
-        )}
+        <div class="row push">
+          <button
+            type="button"
+            class="btn risk"
+            disabled={!isIdle}
+            onClick={() => start("discard")}
+          >
+            {counting === "discard" ? "Counting" : `Discard${amount}`}…
+          </button>
+          <button type="button" class="btn" disabled={!isIdle} onClick={() => start("replay")}>
+            {counting === "replay" ? "Counting" : `Replay${amount}`}…
+          </button>
+        </div>
       </header>
+      {error !== "" && <p role="alert" class="gaps why" data-state="blocked">{error}</p>}
+      {corrected.map((letter) => (
+        <p key={linkTo(letter)} class="gaps why" data-state="paused">
+          Replay or drop your correction of <a href={linkTo(letter)}>{letter.id}</a>{" "}
+          before you replay or discard all.
+        </p>
+      ))}
       <WhereForm onSearch={() => search?.restart()} />
-      {search !== undefined && (
-        <SearchProgress search={search} total={countOf(select(ofPipeline, { stage }))} />
-      )}
+      {search !== undefined && <SearchProgress search={search} total={countOf(ofStage)} />}
     </section>
   );
+}
+
+type Question = {
+  readonly counting: ChangeKind | undefined;
+  readonly error: string;
+  readonly start: (kind: ChangeKind) => void;
+};
+
+/** Counts the selected dead letters, then asks about them. Another selection ends the count. */
+function useQuestion(selected: Props["selected"]): Question {
+  const key = JSON.stringify(selected);
+  const [asked, setAsked] = useState<{ kind: ChangeKind; key: string }>();
+  const [error, setError] = useState("");
+  const counting = asked?.key === key ? asked.kind : undefined;
+  useEffect(() => setError(""), [key]);
+  useEffect(() => {
+    if (counting === undefined) return setAsked(undefined);
+    const controller = new AbortController();
+    setError("");
+    prepareBulkAction(counting, selected, controller.signal)
+      .then(ask, (cause) => controller.signal.aborted || setError(messageOf(cause)))
+      .finally(() => setAsked(undefined));
+    return () => controller.abort();
+  }, [counting]);
+  return { counting, error, start: (kind) => setAsked({ kind, key }) };
 }
 
 type ChooseProps = {
@@ -89,11 +126,12 @@ type ChooseProps = {
   /** Label of the choice of everything. */
   readonly all?: string;
   readonly choices: readonly Choice[];
+  readonly isPartial?: boolean;
   readonly onChange: (value: string | undefined) => void;
 };
 
 function Choose(props: ChooseProps): JSX.Element {
-  const { label, class: name = "", value = "", all, choices, onChange } = props;
+  const { label, class: name = "", value = "", all, choices, isPartial, onChange } = props;
   // What was selected may be empty by now.
   const isGone = value !== "" && !choices.some((choice) => choice.value === value);
   return (
@@ -107,33 +145,11 @@ function Choose(props: ChooseProps): JSX.Element {
         {isGone && <option value={value}>{value} (0)</option>}
         {choices.map((choice) => (
           <option key={choice.value} value={choice.value}>
-            {choice.value} ({formatCount(choice.count)})
+            {choice.value} ({isPartial && "at least "}
+            {formatCount(choice.count)})
           </option>
         ))}
       </select>
     </label>
   );
-}
-
-function bulkAction(kind: BulkKind, selected: Selection, count: number, bound: string): Action {
-  const { pipeline = "", stage, reason, where } = selected;
-  const request = { pipeline_id: pipeline, stage_id: stage, reason, where };
-  const what = bound + plural(count, "dead letter");
-  const isReplay = kind === "replay";
-  const command = isReplay
-    ? COMMANDS.replayDeadLetters(request)
-    : COMMANDS.discardDeadLetters(request);
-  return {
-    title: `${isReplay ? "Replay" : "Discard"} ${what} of ${pipeline}?`,
-    text: isReplay
-      ? "They are delivered again to the stage where they failed. Those that fail again come back."
-      : "They can't be replayed afterwards. The ledger keeps counting them as dead letters.",
-    button: `${isReplay ? "Replay" : "Discard"} ${bound}${plural(count, "record")}`,
-    isRisk: !isReplay,
-    command: () => command,
-    run: () => {
-      void runBulk(kind, request, count, command);
-      return Promise.resolve("");
-    },
-  };
 }

@@ -1,8 +1,6 @@
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
 import type { DeadLetter } from "../../../../http/api/contract.ts";
 import { toRequest } from "../../../../http/api/request.ts";
-import { call } from "../../api/client.ts";
 import { Command, Notice, Time } from "../../components/basics.tsx";
 import { Diff } from "../../components/code.tsx";
 import { Editor } from "../../components/editor.tsx";
@@ -11,9 +9,10 @@ import { formatBytes, plural } from "../../format.ts";
 import { compactJson, formatJson, isJson } from "../../json_text.ts";
 import { ask, perform } from "../../state/actions.ts";
 import { ROOT, setQuery } from "../../state/address.ts";
-import { draftOf, setDraft } from "../../state/drafts.ts";
-import { canChange } from "../../state/session.ts";
-import { discardAction, draftNameOf, replayAction } from "./actions.ts";
+import { isBusy } from "../../state/bulk.ts";
+import { discardAction, replayAction } from "./actions.ts";
+import { correctionOf, dropCorrection, setCorrection } from "./corrections.ts";
+import type { LetterAddress } from "./selection.ts";
 
 /** Longer payloads are shown, but not edited here. */
 const EDITABLE_BYTES = 256_000;
@@ -29,8 +28,8 @@ export function LetterPanel({ letter }: Props): JSX.Element {
       <header>
         <h2 id="letter">{record.source_id}/{record.partition} {record.offset}</h2>
         <span class="muted">
-          failed at {stage}, <Time at={at} precision="seconds" />, after{" "}
-          {plural(attempts, "attempt")}
+          {stage === "" ? "waited when its pipeline was deleted" : `failed at ${stage}`},{" "}
+          <Time at={at} precision="seconds" />, after {plural(attempts, "attempt")}
         </span>
         <button
           type="button"
@@ -48,15 +47,19 @@ export function LetterPanel({ letter }: Props): JSX.Element {
 }
 
 function Content({ letter, children }: Props & { readonly children: JSX.Element }): JSX.Element {
-  const payload = usePayload(letter);
-  const isEditable = payload !== undefined && payload.encoding === "text" &&
-    !payload.is_truncated && payload.byte_length <= EDITABLE_BYTES;
+  const { payload } = letter.record;
+  const isEditable = payload.encoding === "text" && !payload.is_truncated &&
+    payload.byte_length <= EDITABLE_BYTES;
   const original = isEditable ? formatJson(payload.value) : "";
-  const draft = draftNameOf(letter);
-  const text = draftOf(draft) ?? original;
-  const isCorrected = isEditable && text !== original;
+  const correction = correctionOf(letter);
+  const isCorrected = correction !== undefined;
+  const text = correction ?? original;
   const isBroken = isCorrected && isJson(original) && !isJson(text);
   const replay = replayAction(letter, isCorrected ? restore(text, payload.value) : undefined);
+  // The node reads an empty correction as none.
+  const isReady = !isBusy.value && (!isCorrected || (isEditable && text !== ""));
+  // The second click of a double click can come after a failed replay has ended.
+  const onReplay = (clicks: number) => isReady && clicks <= 1 && void perform(replay);
   return (
     <>
       <div class="body">
@@ -68,48 +71,55 @@ function Content({ letter, children }: Props & { readonly children: JSX.Element 
               <Editor
                 id="payload"
                 value={text}
-                onInput={(value) => setDraft(draft, value === original ? undefined : value)}
-                onSubmit={() => canChange.value && void perform(replay)}
-                isReadOnly={!canChange.value}
+                onInput={(value) => setCorrection(letter, value === original ? undefined : value)}
+                onSubmit={() => onReplay(1)}
+                isReadOnly={isBusy.value}
               />
               {isBroken && <small class="why" data-state="blocked">This is no valid JSON.</small>}
             </div>
           )
-          : payload !== undefined && (
+          : (
             <div class="field">
               <h3>Payload, {formatBytes(payload.byte_length)}</h3>
               <Payload bytes={payload} />
-              {payload.is_truncated && (
-                <a
-                  href={ROOT + wholeRecordUrl(letter).slice(1)}
-                  download={`${letter.id.replaceAll("/", "-")}.json`}
-                >
-                  Download the whole record
-                </a>
-              )}
+              <a
+                href={ROOT + wholeRecordUrl(letter).slice(1)}
+                download={`${letter.id.replaceAll("/", "-")}.json`}
+              >
+                Download the whole record
+              </a>
             </div>
           )}
         {isCorrected && (
           <div class="field">
             <h3>Your correction</h3>
             <Diff before={original} after={text} />
+            <DropCorrection letter={letter} />
           </div>
         )}
         <Metadata letter={letter} />
       </div>
-      {canChange.value && (
-        <footer>
-          {!isCorrected && <Command command={replay.command("")} class="desk" />}
-          <div class="row push">
-            <button type="button" class="btn risk" onClick={() => ask(discardAction(letter))}>
-              Discard…
-            </button>
-            <button type="button" class="btn main" onClick={() => void perform(replay)}>
-              {isCorrected ? "Replay corrected" : "Replay"}
-            </button>
-          </div>
-        </footer>
-      )}
+      <footer>
+        {!isCorrected && <Command command={replay.command("")} class="desk" />}
+        <div class="row push">
+          <button
+            type="button"
+            class="btn risk"
+            disabled={isBusy.value}
+            onClick={() => ask(discardAction(letter))}
+          >
+            Discard…
+          </button>
+          <button
+            type="button"
+            class="btn main"
+            disabled={!isReady}
+            onClick={({ detail }) => onReplay(detail)}
+          >
+            {isCorrected ? "Replay corrected" : "Replay"}
+          </button>
+        </div>
+      </footer>
     </>
   );
 }
@@ -118,17 +128,12 @@ function wholeRecordUrl({ id, pipeline_id, stage_id }: DeadLetter): string {
   return toRequest("GET /api/dead-letters/{pipeline_id}/{id}", { pipeline_id, id, stage_id }).url;
 }
 
-/** The list has only the beginning of long payloads. */
-function usePayload({ id, pipeline_id, stage_id, record }: DeadLetter) {
-  const [payload, setPayload] = useState(record.payload);
-  useEffect(() => {
-    if (!record.payload.is_truncated || record.payload.byte_length > EDITABLE_BYTES) return;
-    call("GET /api/dead-letters/{pipeline_id}/{id}", { pipeline_id, id, stage_id })
-      .then((letter) => setPayload(letter.record.payload))
-      // The beginning stays, and says that it is one.
-      .catch(() => {});
-  }, [id]);
-  return payload;
+export function DropCorrection({ letter }: { readonly letter: LetterAddress }): JSX.Element {
+  return (
+    <button type="button" class="btn push" onClick={() => dropCorrection(letter)}>
+      Drop the correction…
+    </button>
+  );
 }
 
 /** JSON that came without line breaks goes back without them. */

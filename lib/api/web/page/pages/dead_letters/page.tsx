@@ -1,40 +1,48 @@
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { DeadLetter, DeadLetterReason } from "../../../../http/api/contract.ts";
 import { useLive } from "../../api/live.ts";
 import { Notice, Time } from "../../components/basics.tsx";
 import { Bones, type Column, List } from "../../components/list.tsx";
 import { formatCount, formatUnreachable, plural } from "../../format.ts";
-import { addressOf, path, query } from "../../state/address.ts";
+import { go, query, setQuery } from "../../state/address.ts";
 import { finishedCount } from "../../state/bulk.ts";
+import { canChange } from "../../state/session.ts";
 import { Filters } from "./filters.tsx";
-import { LetterPanel } from "./letter.tsx";
+import { OpenedLetter } from "./opened_letter.tsx";
 import { BulkProgress } from "./progress.tsx";
-import { choicesOf, countOf, select, selection } from "./selection.ts";
+import { choicesOf, countOf, hasUnread, isAt, linkTo, select, selection } from "./selection.ts";
 import { useLetters } from "./use_letters.ts";
 import { useSearch } from "./use_search.ts";
-import { canChange } from "../../state/session.ts";
+
+/** As in the styles: a narrower screen shows either the list or one dead letter. */
+const WIDE = "(min-width: 1000px)";
 
 export function DeadLettersPage(): JSX.Element {
   const { data, error } = useLive("GET /api/dead-letters/reasons", {});
   const { reasons, unreachable_nodes: unreachable = [] } = data ?? {};
-  const pipeline = selection.value.pipeline ?? choicesOf(reasons ?? [], "pipeline_id")[0]?.value;
+  const missesNodes = unreachable.length > 0;
+  const { pipeline } = selection.value;
+  const largest = choicesOf(reasons ?? [], "pipeline_id")[0]?.value;
+  useLayoutEffect(() => {
+    if (pipeline === undefined && largest) setQuery({ pipeline: largest }, { replace: true });
+  }, [pipeline, largest]);
   return (
     <>
       <div class="row">
         <h1>Dead letters</h1>
-        {reasons !== undefined && (reasons.length > 0 || unreachable.length === 0) && (
-          <Summary reasons={reasons} />
+        {reasons !== undefined && (reasons.length > 0 || !missesNodes) && (
+          <Summary reasons={reasons} missesNodes={missesNodes} />
         )}
       </div>
       <BulkProgress />
       {error !== undefined && (
         <Notice state="blocked" title="Dead letters can't be listed">{error}</Notice>
       )}
-      {unreachable.length > 0 && (
+      {missesNodes && (
         <Notice state="held" title={formatUnreachable(unreachable)}>
-          Its dead letters are listed only from copies, and aren't counted. They can be replayed
-          when it is back or removed.
+          Its dead letters are listed and counted only from copies, so some can be missing. They can
+          be replayed when it is back or removed.
         </Notice>
       )}
       {reasons === undefined && error === undefined && (
@@ -44,37 +52,40 @@ export function DeadLettersPage(): JSX.Element {
       )}
       {reasons !== undefined && pipeline !== undefined && (
         canChange.value
-          ? <Panels reasons={reasons} pipeline={pipeline} />
+          ? <Panels reasons={reasons} missesNodes={missesNodes} pipeline={pipeline} />
           : <Counts reasons={reasons} />
       )}
     </>
   );
 }
 
-type Props = { readonly reasons: readonly DeadLetterReason[] };
+type Props = { readonly reasons: readonly DeadLetterReason[]; readonly missesNodes: boolean };
 
-function Summary({ reasons }: Props): JSX.Element {
+function Summary({ reasons, missesNodes }: Props): JSX.Element {
   const pipelines = choicesOf(reasons, "pipeline_id").length;
   const kinds = choicesOf(reasons, "reason").length;
+  const total = (missesNodes ? "At least " : "") + plural(countOf(reasons), "record");
+  const bound = missesNodes || hasUnread(reasons) ? "at least " : "";
   return (
     <span class="muted">
       {reasons.length === 0
         ? "None. Records that fail for good are kept here until you replay or discard them."
-        : `${plural(countOf(reasons), "record")} in ${plural(pipelines, "pipeline")}${
-          canChange.value ? `, for ${plural(kinds, "reason")}` : ""
+        : `${total} in ${plural(pipelines, "pipeline")}${
+          canChange.value ? `, for ${bound}${plural(kinds, "reason")}` : ""
         }. They are kept until you replay or discard them.`}
     </span>
   );
 }
 
 /** For a reader who may see no payloads. */
-function Counts({ reasons }: Props): JSX.Element {
+function Counts({ reasons }: Pick<Props, "reasons">): JSX.Element {
   return (
     <section class="panel">
       <div class="body">
         {reasons.map(({ pipeline_id, stage_id, count }) => (
           <p key={`${pipeline_id} ${stage_id}`}>
-            {plural(count, "record")} at stage {stage_id} of pipeline {pipeline_id}
+            {plural(count, "record")} {stage_id ? `at stage ${stage_id} of` : "of the deleted"}{" "}
+            pipeline {pipeline_id}
           </p>
         ))}
         <p class="muted">Reading dead letters requires the role operator.</p>
@@ -83,33 +94,45 @@ function Counts({ reasons }: Props): JSX.Element {
   );
 }
 
-function Panels({ reasons, pipeline }: Props & { readonly pipeline: string }): JSX.Element {
+function Panels(props: Props & { readonly pipeline: string }): JSX.Element {
+  const { reasons, missesNodes, pipeline } = props;
   const { stage, reason, where } = selection.value;
-  const count = countOf(select(reasons, { pipeline, stage, reason }));
+  const ofStage = select(reasons, { pipeline, stage });
   const filter = { pipeline_id: pipeline, stage_id: stage, reason };
   const search = useSearch(where === undefined ? undefined : { ...filter, where });
-  const version = search === undefined ? `${count} ${finishedCount.value}` : "";
+  const count = search?.letters.length ?? countOf(select(ofStage, { reason }));
+  const isPartial = search !== undefined
+    ? search.state !== "finished" || search.unreachable.length > 0
+    : missesNodes || (reason !== undefined && hasUnread(ofStage));
+  const version = search === undefined ? `${countOf(ofStage)} ${finishedCount.value}` : "";
   const { letters: listed, hasMore, error, loadMore } = useLetters(filter, version);
   const letters = search?.letters ?? listed;
-  const id = query.value.get("id") ?? undefined;
-  const opened = letters?.find((letter) => letter.id === id) ?? (id ? undefined : letters?.[0]);
-  useEffect(() => {
-    // The buttons of the letter that is gone had the focus.
-    if (finishedCount.value === 0 || document.activeElement !== document.body) return;
-    document.querySelector<HTMLElement>(".list [aria-current] .open")?.focus();
-  }, [opened]);
+  const id = query.value.get("id");
+  const opened = id === null
+    ? undefined
+    : { pipeline_id: pipeline, stage_id: query.value.get("stage") ?? "", id };
+  const first = letters?.[0];
+  // A later effect could undo a selection that was made meanwhile.
+  useLayoutEffect(() => {
+    if (id === null && first && matchMedia(WIDE).matches) go(linkTo(first), { replace: true });
+  }, [id, first]);
   return (
     <>
-      <Filters reasons={reasons} pipeline={pipeline} selected={selection.value} search={search} />
+      <Filters
+        reasons={reasons}
+        selected={{ pipeline, stage, reason, where }}
+        search={search}
+        count={count}
+        isPartial={isPartial}
+      />
       {error !== "" && <Notice state="blocked" title="These can't be listed">{error}</Notice>}
-      <div class={`split ${id === undefined ? "" : "opened"}`} style={{ "--cols": "4fr 7fr" }}>
+      <div class={`split letters ${opened ? "opened" : ""}`} style={{ "--cols": "4fr 7fr" }}>
         <section class="panel" aria-labelledby="records">
           <header>
             <h2 id="records">
               {search === undefined
-                ? plural(count, "record")
-                : plural(search.letters.length, "match", "matches") +
-                  (search.state === "finished" ? "" : " so far")}
+                ? (isPartial ? "At least " : "") + plural(count, "record")
+                : plural(count, "match", "matches") + (isPartial ? " so far" : "")}
             </h2>
           </header>
           {letters === undefined ? <Bones count={6} /> : (
@@ -118,49 +141,40 @@ function Panels({ reasons, pipeline }: Props & { readonly pipeline: string }): J
               columns={COLUMNS}
               rows={letters}
               keyOf={(letter) => `${letter.id} ${letter.stage_id}`}
-              isCurrent={(letter) => letter === opened}
+              isCurrent={(letter) => opened !== undefined && isAt(letter, opened)}
               isHeadHidden
             />
           )}
           {hasMore && search === undefined && (
             <footer>
               <button type="button" class="btn" onClick={loadMore}>
-                Show more of {formatCount(count)}
+                Show more of {isPartial && "at least "}
+                {formatCount(count)}
               </button>
             </footer>
           )}
         </section>
-        {opened !== undefined
-          ? <LetterPanel key={`${opened.id} ${opened.stage_id}`} letter={opened} />
-          : letters !== undefined && (search === undefined || id !== undefined) && (
-            <Gone id={id} isEmpty={letters.length === 0 && search === undefined} />
-          )}
+        {opened && (
+          <OpenedLetter
+            key={JSON.stringify(opened)}
+            address={opened}
+            letters={letters ?? []}
+          />
+        )}
       </div>
     </>
-  );
-}
-
-function Gone({ id, isEmpty }: { readonly id: string | undefined; readonly isEmpty: boolean }) {
-  return (
-    <section class="panel">
-      <p class="body muted">
-        {isEmpty || id === undefined
-          ? "No dead letter is left here."
-          : `${id} isn't among those that are listed: it may have been replayed or discarded.`}
-      </p>
-    </section>
   );
 }
 
 const COLUMNS: readonly Column<DeadLetter>[] = [
   {
     title: "Record and reason",
-    cell: ({ id, record, error }) => (
+    cell: (letter) => (
       <>
-        <a class="open" href={letterAddress(id)}>
-          <Place record={record} />
+        <a class="open" href={linkTo(letter)}>
+          <Place record={letter.record} />
         </a>
-        <small class="clamp">{error}</small>
+        <small class="clamp">{letter.stage_id && `${letter.stage_id}: `}{letter.error}</small>
       </>
     ),
   },
@@ -185,8 +199,4 @@ function Place({ record }: Pick<DeadLetter, "record">): JSX.Element {
         {record.source_id}/{record.partition} <span class="muted">{record.offset}</span>
       </>
     );
-}
-
-function letterAddress(id: string): string {
-  return addressOf(path.value, { ...Object.fromEntries(query.value), id });
 }

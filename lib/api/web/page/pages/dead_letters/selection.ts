@@ -1,7 +1,8 @@
 /** Which dead letters the page shows: pipeline, stage, reason and expression, from the address. */
 import { computed } from "@preact/signals";
-import type { DeadLetterReason } from "../../../../http/api/contract.ts";
-import { query } from "../../state/address.ts";
+import type { DeadLetter, DeadLetterReason } from "../../../../http/api/contract.ts";
+import { whereInAddress } from "../../components/where.tsx";
+import { addressOf, path, query } from "../../state/address.ts";
 
 export type Selection = {
   readonly pipeline?: string | undefined;
@@ -16,9 +17,20 @@ export const selection = computed((): Selection => {
     pipeline: get("pipeline"),
     stage: get("at"),
     reason: get("reason"),
-    where: get("where"),
+    where: whereInAddress(),
   };
 });
+
+/** One record can be a dead letter of several stages. */
+export type LetterAddress = Pick<DeadLetter, "pipeline_id" | "stage_id" | "id">;
+
+export function isAt(letter: LetterAddress, { id, stage_id }: LetterAddress): boolean {
+  return letter.id === id && letter.stage_id === stage_id;
+}
+
+export function linkTo({ pipeline_id: pipeline, stage_id: stage, id }: LetterAddress): string {
+  return addressOf(path.value, { ...Object.fromEntries(query.value), pipeline, stage, id });
+}
 
 export type Choice = { readonly value: string; readonly count: number };
 
@@ -30,7 +42,7 @@ export function choicesOf(reasons: readonly DeadLetterReason[], key: Key): Choic
   for (const reason of reasons) {
     counts.set(reason[key], (counts.get(reason[key]) ?? 0) + reason.count);
   }
-  // Dead letters whose reason was not read.
+  // Dead letters whose reason was not read, and those of a deleted pipeline, which have no stage.
   counts.delete("");
   return [...counts].map(([value, count]) => ({ value, count })).sort((a, b) => b.count - a.count);
 }
@@ -44,6 +56,11 @@ export function select(
     (stage === undefined || one.stage_id === stage) &&
     (reason === undefined || one.reason === reason)
   );
+}
+
+/** Whether dead letters may be missing from the count of a reason, since theirs was not read. */
+export function hasUnread(reasons: readonly DeadLetterReason[]): boolean {
+  return reasons.some(({ reason }) => reason === "");
 }
 
 export function countOf(reasons: readonly DeadLetterReason[]): number {

@@ -4,6 +4,7 @@ import { call } from "../../api/client.ts";
 import { messageOf } from "../../api/errors.ts";
 
 const PAGE_SIZE = 20;
+const REQUEST_SIZE = 100;
 
 export type Letters = {
   /** Undefined while the first page is loaded. */
@@ -13,39 +14,44 @@ export type Letters = {
   readonly loadMore: () => void;
 };
 
-type Pages = { readonly letters: readonly DeadLetter[]; readonly next: string | null };
+type Pages = Pick<Letters, "hasMore"> & {
+  /** Of the filter. */
+  readonly key: string;
+  readonly letters: readonly DeadLetter[];
+};
 
-/** Loads the selected dead letters in pages; again when `version` changes. */
-export function useLetters(
-  { pipeline_id, stage_id, reason }: Input<"GET /api/dead-letters">,
-  version: string,
-): Letters {
-  const [pages, setPages] = useState<Pages>();
+type Filter = Input<"GET /api/dead-letters">;
+
+/** Loads the selected dead letters in pages; as many again when `version` changes. */
+export function useLetters(filter: Filter, version: string): Letters {
+  const key = JSON.stringify(filter);
+  const [loaded, setLoaded] = useState<Pages>();
+  const [wanted, setWanted] = useState({ key, count: PAGE_SIZE });
   const [error, setError] = useState("");
-  const load = async (shown: readonly DeadLetter[], after: string | undefined) => {
-    const input = { pipeline_id, stage_id, reason, after, limit: PAGE_SIZE };
-    const { dead_letters: found, next } = await call("GET /api/dead-letters", input);
-    return { letters: [...shown, ...found], next };
-  };
-  const key = JSON.stringify([pipeline_id, stage_id, reason]);
-  useEffect(() => setPages(undefined), [key]);
+  const count = wanted.key === key ? wanted.count : PAGE_SIZE;
   useEffect(() => {
     let isCurrent = true;
     setError("");
-    load([], undefined).then(
-      (loaded) => isCurrent && setPages(loaded),
+    load(filter, count).then(
+      (pages) => isCurrent && setLoaded({ ...pages, key }),
       (cause) => isCurrent && setError(messageOf(cause)),
     );
     return () => void (isCurrent = false);
-  }, [key, version]);
-  const loadMore = () => {
-    if (pages === undefined || pages.next === null) return;
-    load(pages.letters, pages.next).then(setPages, (cause) => setError(messageOf(cause)));
-  };
-  return {
-    letters: pages?.letters,
-    hasMore: pages !== undefined && pages.next !== null,
-    error,
-    loadMore,
-  };
+  }, [key, version, count]);
+  const { letters, hasMore = false } = loaded?.key === key ? loaded : {};
+  const loadMore = () => setWanted({ key, count: (letters?.length ?? 0) + PAGE_SIZE });
+  return { letters, hasMore, error, loadMore };
+}
+
+/** A page can be empty although more follow. */
+async function load(filter: Filter, count: number): Promise<Omit<Pages, "key">> {
+  const letters: DeadLetter[] = [];
+  let after: string | undefined;
+  do {
+    const limit = Math.min(count - letters.length, REQUEST_SIZE);
+    const page = await call("GET /api/dead-letters", { ...filter, after, limit });
+    letters.push(...page.dead_letters);
+    after = page.next ?? undefined;
+  } while (after !== undefined && letters.length < count);
+  return { letters, hasMore: after !== undefined };
 }

@@ -2,9 +2,10 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { DeadLetter, Input, Output, SearchCounts } from "../../../../http/api/contract.ts";
 import { send } from "../../api/client.ts";
 import { messageOf } from "../../api/errors.ts";
-import { bulk } from "../../state/bulk.ts";
+import { bulk, isBusy } from "../../state/bulk.ts";
 import { addCounts, NO_COUNTS } from "../../state/search_counts.ts";
 import { finishedLetter } from "./actions.ts";
+import { isAt } from "./selection.ts";
 
 const ROUTE = "GET /api/dead-letters/search";
 
@@ -12,6 +13,8 @@ const ROUTE = "GET /api/dead-letters/search";
 const MATCHES = 100;
 
 type Found = {
+  /** Of the input that was searched. */
+  readonly key?: string;
   readonly state: "running" | "stopped" | "finished";
   readonly letters: readonly DeadLetter[];
   readonly counts: SearchCounts;
@@ -31,6 +34,7 @@ const START: Found = { state: "running", letters: [], counts: NO_COUNTS, unreach
 /** Searches dead letters part by part. Undefined without `input`. */
 export function useSearch(input: Input<typeof ROUTE> | undefined): Search | undefined {
   const [found, setFound] = useState(START);
+  const key = JSON.stringify(input);
   const running = useRef<AbortController>(undefined);
   const cancel = () => running.current?.abort();
   const run = async ({ after, letters: { length } }: Found) => {
@@ -60,17 +64,19 @@ export function useSearch(input: Input<typeof ROUTE> | undefined): Search | unde
     update(() => ({ state: "stopped" }));
   };
   const restart = () => {
-    setFound(START);
+    setFound({ ...START, key });
     void run(START);
   };
-  const isChanging = bulk.value !== undefined && bulk.value.error === undefined;
+  const isChanging = isBusy.value && bulk.value?.request.after !== undefined;
   useEffect(() => {
     if (!isChanging) restart();
     return cancel;
-  }, [JSON.stringify(input), isChanging]);
+  }, [key, isChanging]);
   const finished = finishedLetter.value;
   useEffect(() => {
-    setFound((found) => ({ ...found, letters: found.letters.filter((it) => it !== finished) }));
+    const isLeft = (letter: DeadLetter) => finished === undefined || !isAt(letter, finished);
+    setFound((found) => ({ ...found, letters: found.letters.filter(isLeft) }));
   }, [finished]);
-  return input && { ...found, cancel, resume: () => void run(found), restart };
+  return input &&
+    { ...found.key === key ? found : START, cancel, resume: () => void run(found), restart };
 }
