@@ -87,7 +87,6 @@ const CASES: Readonly<Record<string, Case>> = {
     assert.ok(await page.getByRole("button", { name: "Replay 2…" }).isDisabled());
     await press(page, "Replay corrected");
     await page.getByText("1 record replayed, 1 failed again").waitFor();
-    await press(page, "Close");
     await page.getByRole("status").filter({ hasText: 'has no "units"' }).waitFor();
     assert.deepEqual(JSON.parse(await editor.inputValue()), { id: 1, net: 3 });
     await editor.fill('{"id":1,"net":3,"units":2}');

@@ -122,7 +122,13 @@ async function tellsStagesApart(page: Page, node: JobNode, sink: HttpSink): Prom
   for (const [width, height] of [[390, 844], [1_280, 800]] as const) {
     await page.setViewportSize({ width, height });
     for (const name of ["Replay", "Discard…"]) {
-      await page.getByRole("button", { name, exact: true }).click({ trial: true });
+      const button = page.getByRole("button", { name, exact: true });
+      await page.getByRole("textbox", { name: /Payload/ }).hover({ position: { x: 50, y: 5 } });
+      const isUncovered = await button.evaluate((element) => {
+        const { x, y } = element.getBoundingClientRect();
+        return element.ownerDocument.elementFromPoint(x + 9, y + 9) === element;
+      });
+      assert.ok(isUncovered, `${name} at ${width} px`);
     }
   }
   await press(page, "Discard…");

@@ -16,6 +16,7 @@ import type { LetterAddress } from "./selection.ts";
 
 /** Longer payloads are shown, but not edited here. */
 const EDITABLE_BYTES = 256_000;
+const TITLE_CHARS = 240;
 
 type Props = { readonly letter: DeadLetter };
 
@@ -23,6 +24,7 @@ type Props = { readonly letter: DeadLetter };
 export function LetterPanel({ letter }: Props): JSX.Element {
   const { record, stage_id: stage, failed_at: at, attempts, error } = letter;
   const [message = "", ...details] = error.split("\n");
+  const isLong = error.length > TITLE_CHARS;
   return (
     <section class="panel letter" aria-labelledby="letter">
       <header>
@@ -40,7 +42,16 @@ export function LetterPanel({ letter }: Props): JSX.Element {
         </button>
       </header>
       <Content letter={letter}>
-        <Notice state="dead" title={message}>{details.join("\n")}</Notice>
+        <Notice state="dead" title={isLong ? `${message.slice(0, TITLE_CHARS)}…` : message}>
+          {isLong
+            ? (
+              <details>
+                <summary>The whole error</summary>
+                {error}
+              </details>
+            )
+            : details.join("\n")}
+        </Notice>
       </Content>
     </section>
   );
