@@ -83,8 +83,8 @@ async function createPipeline(page: Page, manifest: string): Promise<void> {
   await editor.fill(manifest.replace("source:", "sauce:"));
   await page.getByRole("button", { name: /Correct \d errors? to apply/ }).waitFor();
   await page.getByText(/Line 5: .*sauce/).waitFor();
-  await editor.fill(manifest.replace(/^ {2}sinks?:[^]*/m, "  sink: { file: orders.csv }"));
-  await page.getByText(/Line \d+: warning: .*format/).waitFor();
+  await editor.fill(manifest.replace(/gross: .*/, "ids: [record.json.id] }"));
+  await page.getByText(/Line \d+: warning: .*stays text/).waitFor();
   await editor.fill(manifest);
   await page.getByRole("button", { name: "Apply orders" }).click();
   await page.getByText("pipeline orders created").waitFor();
