@@ -205,3 +205,22 @@ Deno.test("an edit that a folder of manifests will undo gets a warning with the 
       assert.doesNotMatch(await warningsOf("free", [MASK]), /undoes/);
     }, { flags: [`--pipelines=${folder}`] });
   }));
+
+Deno.test("an edit of a job that a folder of manifests will undo gets a warning", () =>
+  withTempDir(async (folder) => {
+    const manifest = (count: number): string =>
+      "apiVersion: conveyor.etl/v1\nkind: Job\nmetadata: { name: owned }\n" +
+      `spec: { source: { generate: { count: ${count} } }, sink: { stdout: {} } }`;
+    await Deno.writeTextFile(join(folder, "owned.yaml"), manifest(1));
+    await withNode(async (node) => {
+      const { http } = await node.process.event("serving");
+      const api = await HttpApiClient.connect(`http://${http}`);
+      const { message } = await until("the warning", async () => {
+        const { pipelines } = await api.call("POST /api/manifests/validate", {
+          manifest: manifest(2),
+        });
+        return pipelines[0]?.effects[0];
+      });
+      assert.match(message, /applies this job from .*owned\.yaml, and undoes/);
+    }, { flags: [`--pipelines=${folder}`] });
+  }));

@@ -6,7 +6,7 @@ import type { CompiledJob } from "../../model/manifest/mod.ts";
 import { toReplacement } from "../../engine/catalog/mod.ts";
 import { required } from "../table/mod.ts";
 import { requireVersion, tagOf } from "./apply_guard.ts";
-import type { AppliedPipeline, ApplyOptions } from "./apply_pipeline.ts";
+import { type AppliedPipeline, type ApplyOptions, warnOfManifest } from "./apply_pipeline.ts";
 import { describeJobEdits } from "./describe_edits.ts";
 import { findJob } from "./find_job.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
@@ -33,7 +33,7 @@ export async function applyJob(
   const tag = tagOf(version, before);
   onRead?.(tag);
   requireVersion(expectedVersion, tag);
-  const { changed } = await caller.call(jobs.PutJob, {
+  const { changed, manifest_files } = await caller.call(jobs.PutJob, {
     config: { pipeline, settings: toWireSettings(job.settings) },
     // Fails if another client has changed the job since it was read.
     expected_version: Number(version),
@@ -44,5 +44,7 @@ export async function applyJob(
   const result = { version, tag, edits: [], effects: [] };
   if (!changed) return { ...result, action: "unchanged" };
   if (before === undefined) return { ...result, action: "created" };
-  return { ...result, action: "updated", edits: describeJobEdits(before, pipeline, job.settings) };
+  const edits = describeJobEdits(before, pipeline, job.settings);
+  const effects = manifest_files.map((file) => warnOfManifest("job", file));
+  return { ...result, action: "updated", edits, effects };
 }

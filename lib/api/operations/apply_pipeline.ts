@@ -84,14 +84,14 @@ export async function applyPipeline(
     edits: describeEdits(current.config, config),
     effects: [
       ...effects.map(({ severity, message }) => ({ severity, message })),
-      ...(current.status?.manifest_files ?? []).map(warnOfManifest),
+      ...(current.status?.manifest_files ?? []).map((it) => warnOfManifest("pipeline", it)),
     ],
   };
 }
 
-function warnOfManifest(file: string): EditEffect {
+export function warnOfManifest(kind: "pipeline" | "job", file: string): EditEffect {
   const message =
-    `a node applies this pipeline from ${file}, and undoes the edit when it restarts ` +
+    `a node applies this ${kind} from ${file}, and undoes the edit when it restarts ` +
     "or a manifest in that folder changes; make the edit in that file";
   return { severity: "warning", message };
 }

@@ -51,11 +51,11 @@ Deno.test("the server checks the settings and derives the traits of a job", () =
 
 Deno.test("a put writes only a change, and only at the expected version", () =>
   withJobServer(async (grpc) => {
-    const created = { changed: true, version: 1 };
+    const created = { changed: true, version: 1, manifest_files: [] };
     assert.deepEqual(await put(grpc, { ...request(), validate_only: true }), created);
     assert.deepEqual(await put(grpc, { ...request(), expected_version: 0 }), created);
     const { revision } = grpc.plane;
-    assert.deepEqual(await put(grpc), { changed: false, version: 1 });
+    assert.deepEqual(await put(grpc), { ...created, changed: false });
     const edited = request({ ...YEARLY, retries: 0 });
     assert.match(await failureOf(put(grpc, { ...edited, expected_version: 0 })), /^ABORTED/);
 

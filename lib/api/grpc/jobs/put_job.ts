@@ -50,11 +50,16 @@ export function addPutJob(
       (state) => planPut(state, command, assumedIds),
       { consistency: "linearizable", signal: call.signal },
     );
-    if (request.validate_only || !planned.changed) return planned;
+    if (!planned.changed) return planned;
+    const report = planned.version > 1
+      ? await context.progress.report(spec.pipeline.id)
+      : undefined;
+    const response = { ...planned, manifest_files: [...report?.manifestFiles ?? []] };
+    if (request.validate_only) return response;
     // The version of the response is right only if no other change comes first.
     const expectedVersion = planned.version - 1;
     const { result } = await plane.propose({ ...command, expectedVersion }, call);
-    return { ...planned, changed: result.changed };
+    return { ...response, changed: result.changed };
   });
 }
 

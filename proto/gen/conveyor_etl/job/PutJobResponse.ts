@@ -6,6 +6,10 @@ export interface PutJobResponse {
    */
   "changed"?: boolean;
   "version"?: number;
+  /**
+   * For an update: paths on the nodes that apply the job from a directory of manifests, and so undo it.
+   */
+  "manifest_files"?: (string)[];
 }
 
 export interface PutJobResponse__Output {
@@ -14,4 +18,8 @@ export interface PutJobResponse__Output {
    */
   "changed": boolean;
   "version": number;
+  /**
+   * For an update: paths on the nodes that apply the job from a directory of manifests, and so undo it.
+   */
+  "manifest_files": (string)[];
 }

@@ -29,12 +29,10 @@ const APPLY: Action = {
   button: "Apply first",
   command: COMMANDS.applyManifest,
   run: async () => {
-    const { errors, pipelines } = await call("POST /api/manifests/apply", {
-      manifest: FIRST_MANIFEST,
-    });
-    const problem = errors[0]?.message ?? pipelines.find(({ error }) => error !== "")?.error;
-    if (problem !== undefined) throw new Error(problem);
-    return "first is created";
+    const input = { manifest: FIRST_MANIFEST, versions: { first: 0 } };
+    const { errors, pipelines, message } = await call("POST /api/manifests/apply", input);
+    if (errors.length > 0 || pipelines.some(({ error }) => error !== "")) throw new Error(message);
+    return message;
   },
 };
 
