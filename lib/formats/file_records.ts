@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../base/mod.ts";
 import { SourceBatch, type SourceDetails, type SourceRecords } from "../model/record/mod.ts";
+import { ROW_HEADER } from "./csv/corrected_row.ts";
 import { FileText, isListFormat, LIST_ITEMS, type PlainLines } from "./file_text.ts";
 import type { FileOrigin, FileRecord, Mark, Records } from "./input.ts";
 import type { TableLabel } from "./typing/typing.ts";
@@ -44,6 +45,7 @@ export class FileRecords implements Records {
     private readonly from: Mark,
     private readonly plain?: PlainLines,
     private readonly label?: TableLabel,
+    private readonly rowHeader?: string,
   ) {}
 
   /** A record, or with `error` a dead letter, that ends at `mark`. */
@@ -100,7 +102,7 @@ export class FileRecords implements Records {
 
   #toBatch(origin: FileOrigin): SourceBatch {
     const { name, metadata: common = [["file", name]], base, detected, positionAt } = origin;
-    const { text, from, end } = this;
+    const { text, from, end, rowHeader } = this;
     const { pattern, toRow, cells } = this.plain ?? {};
     const { name: table, shape } = this.label ?? {};
     const [others, lines, ends] = [
@@ -121,6 +123,7 @@ export class FileRecords implements Records {
       const { error, time } = others.get(index) ?? {};
       if (time !== undefined) return { metadata, eventTimeMs: Date.parse(time) || undefined };
       if (error === undefined) return { metadata };
+      if (rowHeader !== undefined) metadata.set(ROW_HEADER, rowHeader);
       const place = `${detected === LIST_ITEMS ? " item " : ""}${lines[index]}`;
       return { metadata, error: `${name}:${place}: ${error}` };
     };

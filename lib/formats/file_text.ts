@@ -117,6 +117,8 @@ export interface RecordFormat {
   /** For the ordinary lines, which need no `cut`. */
   readonly plain?: PlainLines | undefined;
   readonly label?: TableLabel | undefined;
+  /** For the records that fail; see `encodeRowHeader`. */
+  readonly rowHeader?: string | undefined;
   /** `start` is not in an empty line. `line` is the number of its line in a file. */
   cut(text: FileText, start: number, line?: number): Cut | Incomplete;
   /** Whether the records so far are the items of a list that has not been closed. */

@@ -294,8 +294,8 @@ export class TextReader implements RecordReader {
     if (this.#longLine !== undefined) return this.#skipLongLine(text, this.#longLine);
     const { bytes } = text;
     const from = this.#mark;
-    const { plain, label } = format;
-    const records = new FileRecords(text, from, plain, label);
+    const { plain, label, rowHeader } = format;
+    const records = new FileRecords(text, from, plain, label, rowHeader);
     let pattern = ending === "limit" ? undefined : plain?.pattern;
     let cutCount = 0;
     let renewAt = RENEW_RECORDS;

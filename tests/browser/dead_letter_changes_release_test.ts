@@ -156,6 +156,42 @@ const CASES: Readonly<Record<string, Case>> = {
     await page.getByText(/2 records waiting for .*paused/).waitFor();
   },
 
+  async "a row of CSV is corrected as a row"(page, pipeline, { call, dir, node }) {
+    const { name } = pipeline;
+    await Deno.writeTextFile(
+      `${dir}/a.csv`,
+      "id,n,name\n1,2,Ada\n2,3,Smith, John\n5,6,Bo\n3,4,Doe, Jane\n7,8,Cy\n",
+    );
+    const manifest = `apiVersion: conveyor.etl/v1\nkind: Pipeline\nmetadata: { name: ${name} }\n` +
+      `spec: { source: { file: ${dir}/a.csv }, sink: { file: { path: ${dir}/${name}.out, format: jsonl } } }`;
+    await call("POST /api/manifests/apply", { manifest });
+    await pipeline.fail([], 2);
+    await page.goto(pipeline.url);
+    const editor = page.getByRole("textbox", { name: /Payload/ });
+    await editor.fill("2,3,Smith,, John");
+    await press(page, "Replay corrected");
+    await page.getByRole("status").filter({ hasText: "5 values; its columns are id, n, name" })
+      .waitFor();
+    await editor.fill('2,3,"Smith, John"');
+    await press(page, "Replay corrected");
+    await page.getByText("1 record replayed", { exact: true }).waitFor();
+    const dead = (...args: string[]) => runProgram(["dead", ...args, "--server", node.address]);
+    const { payload_base64: _, ...line } = JSON.parse((await dead("export", name)).stdout);
+    const corrected = { ...line, payload_text: '3,4,"Doe, Jane"' };
+    await Deno.writeTextFile(`${dir}/fixed.jsonl`, JSON.stringify(corrected));
+    assert.equal(
+      (await dead("replay", "--from", `${dir}/fixed.jsonl`)).stdout,
+      "1 record replayed\n",
+    );
+    assert.deepEqual((await pipeline.written()).trim().split("\n"), [
+      '{"id":"1","n":"2","name":"Ada"}',
+      '{"id":"5","n":"6","name":"Bo"}',
+      '{"id":"7","n":"8","name":"Cy"}',
+      '{"id":"2","n":"3","name":"Smith, John"}',
+      '{"id":"3","n":"4","name":"Doe, Jane"}',
+    ]);
+  },
+
   async "the replay of a job is only requested"(page, job, { call, dir }) {
     await job.append(orders(1, 3));
     await job.apply(`${PRICED}, sink: { file: ${dir}/job.out.jsonl }`, "Job");

@@ -10,7 +10,8 @@ import {
   withoutLiterals,
   withShape,
 } from "../../model/record/mod.ts";
-import { changeRecord, encodedIdOf } from "../wire/record.ts";
+import { encodedIdOf } from "../wire/record.ts";
+import { correctRecord } from "./correct_record.ts";
 
 /** `id` is an encoded `common.RecordId` by default. */
 export type SelectedRecord<Id = Uint8Array> = {
@@ -67,7 +68,7 @@ export class RecordSelection {
     const found = this.#find(letter);
     if (found?.record === undefined) return found && payload;
     const { record, shape } = splitAnnotation(payload);
-    const corrected = record.length > 0 ? changeRecord(record, found.record) : found.record;
+    const corrected = record.length > 0 ? correctRecord(record, found.record) : found.record;
     return withShape(corrected, shape && withoutLiterals(shape));
   }
 

@@ -1,6 +1,7 @@
 /** The rows of a CSV file as JSON objects. */
 import { Buffer } from "node:buffer";
 import type { NamedOption } from "../../base/mod.ts";
+import { encodeRowHeader } from "./corrected_row.ts";
 import { parseCsvRow, trySplitRow } from "./csv.ts";
 import { Layout, quoteString, RecordError } from "../../model/record/mod.ts";
 import { readCsvHeader, refuseMarkup, skipTitle } from "./csv_header.ts";
@@ -50,6 +51,8 @@ class CsvFormat implements RecordFormat {
   /** The delimiter. */
   readonly detected: string;
   readonly label: TableLabel | undefined;
+  /** Undefined unless the values of a row are strings as they stand. */
+  readonly rowHeader: string | undefined;
   readonly findFooter: RecordFormat["findFooter"];
   readonly skippedAbove: readonly SkipReason[];
   #dialect: Dialect;
@@ -121,6 +124,7 @@ class CsvFormat implements RecordFormat {
     const plainDialect = isQuoteOpen ? { ...dialect, quote: undefined } : dialect;
     this.#patterns = isRegular ? patternsOf(names, plainDialect, starts) : undefined;
     if (typing === undefined) {
+      if (isRegular && !isQuoteOpen) this.rowHeader = encodeRowHeader({ ...dialect, names });
       this.#plain = this.#patterns && plainRows(names, delimiter, this.#patterns);
     } else if (names.length > 0) {
       this.#typed = typing.rows({ names, namedCount: this.#namedCount, delimiter });

@@ -29,10 +29,12 @@ export function sourceErrorMetadata(
 export function sourceErrorOf(source: SourceTraits, record: ReadRecord): string | undefined {
   if (!record.mayHaveSourceError) return undefined;
   const { sourceId, payload, metadata } = record;
-  const isUnchanged = metadata.get(CHECKSUM) === checksumOf(sourceId, payload);
-  return isUnchanged || (source.needsJsonCorrection && !isJson(payload, metadata.has(CHECKSUM)))
-    ? metadata.get(ERROR)
-    : undefined;
+  const error = metadata.get(ERROR);
+  if (metadata.get(CHECKSUM) === checksumOf(sourceId, payload)) return error;
+  if (!source.needsJsonCorrection || isJson(payload, metadata.has(CHECKSUM))) return undefined;
+  return error && metadata.has(CHECKSUM)
+    ? `${error}; correct it, or write it as a JSON object`
+    : error;
 }
 
 function checksumOf(sourceId: string, payload: Uint8Array): string {
