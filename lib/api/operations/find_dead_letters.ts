@@ -13,9 +13,6 @@ import {
   indexByIds,
 } from "./dead_letter_ids.ts";
 
-export * from "./dead_letter_changes.ts";
-export { hasMark } from "./dead_letter_ids.ts";
-
 /** Ids that the error about an ambiguous one lists. */
 const LISTED_IDS = 20;
 

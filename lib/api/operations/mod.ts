@@ -9,10 +9,12 @@
  */
 export type { AppliedPipeline, ApplyOptions } from "./apply_pipeline.ts";
 export * from "./cutover.ts";
+export * from "./dead_letter_changes.ts";
 export {
   type DeadLetterId,
   formatDeadLetterIds,
   formatRecordId,
+  hasMark,
   ID_FORMAT,
   indexByIds,
   parseDeadLetterId,

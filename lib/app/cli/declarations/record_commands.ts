@@ -61,6 +61,8 @@ Actions:
 
 Without an ID, all dead letters of the stage or pipeline are selected. list prints each ID as SOURCE/PARTITION/SEQUENCE, with a suffix if records share that. An ID that names several records is refused.
 
+In place of an ID, replay and discard take the mark that the web page shows in its commands. They then keep records that have failed since, and do nothing if one of those shown is gone.
+
 replay exits with 1 if records fail again. It needs --force for records that no longer fit an edited pipeline, and for a sink with a key, where they can overwrite newer rows. With --from, PIPELINE can be left out.`,
     arguments: [
       { name: "ACTION", isRequired: true, choices: DEAD_LETTER_ACTIONS },
