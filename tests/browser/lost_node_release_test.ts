@@ -29,7 +29,8 @@ testInBrowser("the page moves to the same view on the next node", async (browser
 
     await letters.page.getByText(/^Node 1 doesn't respond. Continued on node [23].$/).waitFor();
     await isOnNode(letters.page, others, "/dead-letters?pipeline=orders");
-    await letters.page.getByText("Its dead letters are listed and counted only from copies").waitFor();
+    await letters.page.getByText("Its dead letters are listed and counted only from copies")
+      .waitFor();
 
     const link = editor.page.getByRole("link", { name: /Continue on node [23]/ });
     await editor.page.getByText(/What you have typed is only on this page/).waitFor();

@@ -67,6 +67,7 @@ testInBrowser(
       await press(page, "Delete…");
       await press(page, "Delete hooks");
       await toast(page, "pipeline hooks deleted; 55 waiting records kept as dead letters");
+      await page.getByRole("link", { name: "Dead letters 55" }).waitFor();
       assert.deepEqual(errors, []);
     }),
 );

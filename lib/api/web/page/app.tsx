@@ -19,6 +19,7 @@ import { PipelinesPage } from "./pages/pipelines/page.tsx";
 import { ServicesPage } from "./pages/services/page.tsx";
 import { SignInPage } from "./pages/sign_in.tsx";
 import { addressOf, path } from "./state/address.ts";
+import { useDeadLetterCount } from "./state/dead_letter_count.ts";
 import { isSignedOut } from "./state/session.ts";
 
 type View = {
@@ -107,8 +108,7 @@ function OpenAccessNotice(): JSX.Element | null {
 }
 
 function DeadLetterCount(): JSX.Element | null {
-  const { data } = useLive("GET /api/cluster", {});
-  const count = data?.nodes.reduce((sum, node) => sum + (node.dead_letters ?? 0), 0) ?? 0;
+  const count = useDeadLetterCount();
   return count === 0 ? null : <Badge state="dead">{formatCount(count)}</Badge>;
 }
 

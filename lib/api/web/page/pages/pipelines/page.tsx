@@ -16,6 +16,7 @@ import {
 } from "../../format.ts";
 import { addressOf, query } from "../../state/address.ts";
 import { now } from "../../state/clock.ts";
+import { useDeadLetterCount } from "../../state/dead_letter_count.ts";
 import { ratesOf, recordRates } from "../../state/rates.ts";
 import { canChange } from "../../state/session.ts";
 import { FirstPipeline } from "./first.tsx";
@@ -133,13 +134,15 @@ type Props = { readonly pipelines: readonly PipelineSummary[] };
 function Totals({ pipelines }: Props): JSX.Element {
   const sum = (value: (pipeline: PipelineSummary) => number | null) =>
     pipelines.reduce((total, pipeline) => total + (value(pipeline) ?? 0), 0);
+  // Only the pipelines count the copies of an absent node.
+  const deadLetters = Math.max(useDeadLetterCount(), sum((one) => one.dead_letters));
   return (
     <dl class="stats">
       <Stat name="Accepted" unit="/s">
         {formatRate(sum((one) => one.accepted_per_second)).replace("/s", " ")}
       </Stat>
       <Stat name="Backlog">{formatCount(sum((one) => one.backlog))}</Stat>
-      <Stat name="Dead letters">{formatCount(sum((one) => one.dead_letters))}</Stat>
+      <Stat name="Dead letters">{formatCount(deadLetters)}</Stat>
       <Stat name="Losses">
         {formatCount(sum((one) => one.problems.filter(({ effect }) => effect === "loss").length))}
       </Stat>
