@@ -6,7 +6,7 @@ import { fromFileUrl, join } from "@std/path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser, Page } from "playwright-core";
 import { GrpcClient } from "../tests/support/grpc_client.ts";
-import { PROTOS } from "../tests/support/nodes.ts";
+import { PROTOS, runProgram } from "../tests/support/nodes.ts";
 import { registerRequest } from "../tests/support/requests.ts";
 import { launchChromium } from "./chromium.ts";
 import { NodeProcess } from "./node_process.ts";
@@ -56,15 +56,15 @@ const FLOWING: readonly Shot[] = [
 
 const BLOCKED: readonly Shot[] = [
   { name: "blocked", path: "/pipelines/orders", width: 1_440, height: 1_140 },
-  { name: "pipelines", path: "/pipelines", width: 1_440, height: 560 },
+  { name: "pipelines", path: "/pipelines", width: 1_440, height: 740 },
   { name: "services", path: "/services?service=mask", width: 1_440, height: 1_000 },
   { name: "job", path: "/jobs/prices", width: 1_440, height: 760 },
-  { name: "cluster", path: "/cluster", width: 1_440, height: 500 },
+  { name: "cluster", path: "/cluster", width: 1_440, height: 700 },
   {
     name: "apply",
     path: "/apply?pipeline=refunds",
     width: 1_440,
-    height: 620,
+    height: 700,
     edit: { from: 'status == "paid"', to: 'status == "paid" && record.json.net > 20' },
   },
   { name: "phone", path: "/pipelines", width: 390, height: 844 },
@@ -209,14 +209,13 @@ async function main(): Promise<void> {
     await post(`${url}/api/manifests/apply`, {
       manifest: manifests(addressOf(service), addressOf(warehouse)),
     });
+    const runJob = ["run", "job", "prices", "--server", await node.address()];
+    for (let i = 0; i < JOB_RUNS; i++) await runProgram(runJob);
     await post(`${url}/api/pipelines/shipments/pause`, {});
     await register(await node.address());
     const flowing = await open(browser, url, FLOWING);
     const blocked = await open(browser, url, BLOCKED);
-    for (let i = 0; i < JOB_RUNS; i++) {
-      await post(`${url}/api/jobs/prices/run`, {});
-      await sleep(FLOW_MS / JOB_RUNS);
-    }
+    await sleep(FLOW_MS);
     await takePictures(flowing, FLOWING);
     await warehouse.shutdown();
     await sleep(OUTAGE_MS);

@@ -70,9 +70,9 @@ Deno.test("an unknown topic or section suggests the nearest", async () => {
 Deno.test("a search lists the sections that have all words, the best first", async () => {
   assert.match(await help("--search", "Webhooks", "postgres"), /^help apis receive-webhooks\n/);
   assert.equal(await help("--search", '"dead letters"'), await help("--search", "dead letters"));
-  for (const words of ["upsert", "loading CSV files with a key"]) {
-    assert.match(await help("--search", words), /^help copy-guide run-it-again$/m);
-  }
+  assert.match(await help("--search", "upsert"), /^help copy-guide run-it-again$/m);
+  const loading = await help("--search", "loading CSV files with a key");
+  assert.match(loading, /^help nightly-loads load-new-files$/m);
   assert.match(await help("--search", "backfill"), /^help jobs /);
   assert.match(await help("--search", "How do I load a CSV?"), /^help copy-guide load-a-file$/m);
   const limited = await help("--search", "--replace", "--limit", "2");
