@@ -2,9 +2,10 @@
 // `deno task fix` runs it. The descriptions are in the declarations of the steps.
 
 import { fromFileUrl, join } from "@std/path";
-import { annotatedSchema, type JsonSchema, type StepKind, typesOf } from "../../lib/steps/mod.ts";
+import type { StepKind } from "../../lib/steps/mod.ts";
 import { STEPS } from "../../lib/engine/catalog/mod.ts";
 import { markdownTable } from "./markdown.ts";
+import { optionsOf, SHARED_PAGE, sharedPage } from "./option_tables.ts";
 
 export const FOLDER = "docs/steps";
 
@@ -15,6 +16,7 @@ export function stepFiles(): ReadonlyMap<string, string> {
   const pages = [...Map.groupBy(STEPS, ({ name }) => name)];
   return new Map([
     ["README.md", index()],
+    [SHARED_PAGE, sharedPage()],
     ...pages.map(([name, kinds]): [string, string] => [`${name}.md`, page(name, kinds)]),
   ]);
 }
@@ -45,6 +47,8 @@ const SQL_SINKS = listNames(
 );
 
 const REFERENCES = `## Options that steps share
+
+[Shared options](${SHARED_PAGE}) has those for files, SQL and logins. These have one form in every step:
 
 | Option                                              | Form                                                                                                                                    |
 | --------------------------------------------------- | --------------------------------------------------------------------------------------------------------------------------------------- |
@@ -146,53 +150,12 @@ function section(kind: StepKind): string[] {
   const place = kind.role === "transform" ? "steps:\n  - " : `${kind.role}:\n  `;
   const indent = kind.role === "transform" ? "    " : "  ";
   const example = place + kind.example.replaceAll("\n", `\n${indent}`);
-  const rows = optionRows(annotatedSchema(kind), "");
-  const table = markdownTable(["Option", "Value", "Default", "Description"], rows);
   return [
     `${kind.summary}.`,
     `\`\`\`yaml\n${example}\n\`\`\``,
-    ...(rows.length === 0 ? [] : [table]),
+    ...optionsOf(kind),
     kind.details,
   ];
-}
-
-function optionRows({ properties = {}, required = [] }: JsonSchema, prefix: string): string[][] {
-  return Object.entries(properties).map(([name, schema]) => [
-    `\`${prefix}${name}\``,
-    valueOf(schema),
-    required.includes(name) ? "required" : defaultOf(schema),
-    schema.description ?? "",
-  ]);
-}
-
-function defaultOf({ default: value }: JsonSchema): string {
-  const isEmpty = value === undefined || value === "" || JSON.stringify(value).length === 2;
-  return isEmpty ? "" : `\`${typeof value === "string" ? value : JSON.stringify(value)}\``;
-}
-
-function valueOf(schema: JsonSchema): string {
-  const { type, anyOf, minimum, maximum, items } = schema;
-  if (schema.holds === "expression" || anyOf?.some(({ holds }) => holds === "expression")) {
-    return typesOf(schema).includes("array") ? "field, expression or list" : "expression";
-  }
-  if (schema.holds === "duration") return `duration ${schema.range ?? ""}`.trim();
-  if (Array.isArray(schema.enum)) return schema.enum.map((value) => `\`${value}\``).join(", ");
-  // YAML reads the word `null` as no value.
-  if (anyOf !== undefined) {
-    return [...new Set(anyOf.filter(({ type }) => type !== "null").map(valueOf))].join(" or ");
-  }
-  switch (type) {
-    case "array":
-      return `list of ${valueOf(items as JsonSchema)}s`;
-    case "boolean":
-      return "`true` or `false`";
-    case "integer":
-      return maximum === Number.MAX_SAFE_INTEGER ? `from ${minimum}` : `${minimum} to ${maximum}`;
-    case "object":
-      return "map";
-    default:
-      return [type ?? "any"].flat().join(" or ");
-  }
 }
 
 function listNames(steps: readonly StepKind[], type: Intl.ListFormatType): string {

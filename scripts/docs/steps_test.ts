@@ -4,7 +4,7 @@ import { fromFileUrl } from "@std/path";
 import { Ajv } from "ajv";
 import { manifestSchema } from "../../lib/api/operations/manifest_schema.ts";
 import { STEPS } from "../../lib/engine/catalog/mod.ts";
-import { validateOptions } from "../../lib/steps/mod.ts";
+import { annotatedSchema, validateOptions } from "../../lib/steps/mod.ts";
 import { FOLDER, stepFiles } from "./steps.ts";
 
 Deno.test(`${FOLDER} has the current pages`, () => {
@@ -37,4 +37,23 @@ Deno.test("the examples are valid, by the validation and by the JSON Schema", ()
 
 Deno.test("the table of options has the limits of a duration", () => {
   assert.match(stepFiles().get("poll.md") ?? "", /`interval` +\| duration from 10ms to 7d/);
+});
+
+Deno.test("the page of a step describes each option, or links to a section that does", () => {
+  const files = stepFiles();
+  const sectionOf = (file: string, anchor: string) =>
+    files.get(file)?.split(/^## /m).find((it) =>
+      it.toLowerCase().replaceAll(" ", "-").startsWith(`${anchor}\n`)
+    );
+  for (const step of STEPS) {
+    const page = `${step.name}.md`;
+    const text = sectionOf(page, step.role) ?? files.get(page) ?? "";
+    const lists = [...text.matchAll(/^- [\w ]*\[[\w ]+\]\((.*)#(.+)\): (.+)/gm)];
+    for (const [name, { description }] of Object.entries(annotatedSchema(step).properties ?? {})) {
+      const [, file, anchor] = lists.find((it) => it[3]?.includes(`\`${name}\``)) ?? [];
+      const place = anchor === undefined ? text : sectionOf(file || page, anchor);
+      const row = place?.split("\n").find((line) => line.startsWith(`| \`${name}\` `));
+      assert.ok(row?.includes(description ?? ""), `${step.name} ${step.role}: ${name}`);
+    }
+  }
 });
