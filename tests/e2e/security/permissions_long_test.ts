@@ -32,15 +32,16 @@ const UNARY_PATHS = new Set(
 
 type Caller = { readonly name: string; readonly metadata: Metadata | undefined };
 
-/** The table of the page: for each call, the columns with "yes". */
+/** For each call on the page, the callers that its heading names. */
 function documented(): ReadonlyMap<string, ReadonlySet<string>> {
   const page = Deno.readTextFileSync(join(ROOT, PERMISSIONS_PAGE));
-  const rows = page.split("\n").filter((line) => /^\| (Call|`[\w/.{} -]+`) /.test(line))
-    .map((line) => line.split("|").slice(1, -1).map((cell) => cell.trim().replaceAll("`", "")));
-  const [head = [], ...calls] = rows;
-  return new Map(calls.map(([call = "", ...cells]) => {
-    return [call, new Set(cells.flatMap((cell, i) => cell === "yes" ? head[i + 1] ?? [] : []))];
-  }));
+  return new Map(
+    page.split(/^## /m).slice(1).flatMap((section) => {
+      const [heading = ""] = section.split("\n");
+      const callers = new Set(heading === "anyone" ? ["anonymous", ...ROLES] : heading.split(", "));
+      return [...section.matchAll(/^- `(.+)`$/gm)].map(([, call = ""]) => [call, callers] as const);
+    }),
+  );
 }
 
 /** Sends an empty request. On the wire, a unary call is a stream with one message. */
