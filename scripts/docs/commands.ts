@@ -3,18 +3,55 @@
 import { fromFileUrl } from "@std/path";
 import { type CliCommand, PROGRAM } from "../../lib/app/cli/command.ts";
 import { COMMANDS } from "../../lib/app/cli/command_table.ts";
-import { CONNECTION_FLAGS, type FlagName } from "../../lib/app/cli/flags.ts";
+import { CONNECTION_FLAGS } from "../../lib/app/cli/flags.ts";
 import { flagRow, usageOf } from "../../lib/app/cli/help.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const COMMANDS_PAGE = "docs/commands.md";
+
+/** A flag that this many commands have with one meaning is described once. */
+const MIN_COMMANDS_OF_SHARED_FLAG = 3;
+
+const SHARED_ROWS = [
+  ...Map.groupBy(COMMANDS.flatMap(flagRowsOf), (row) => row.join()).values(),
+].flatMap((rows) => rows.length < MIN_COMMANDS_OF_SHARED_FLAG ? [] : rows.slice(0, 1));
+
+/** The page links to these guides, in place of repeating their examples. */
+const GUIDES: Readonly<Record<string, string>> = {
+  init: "testing.md",
+  new: "services.md#write-one",
+  apply: "pipelines.md",
+  validate: "pipelines.md",
+  schema: "testing.md#completion-in-your-editor",
+  test: "testing.md",
+  copy: "copy.md",
+  once: "once.md",
+  call: "control-plane.md",
+  register: "register.md",
+  run: "jobs.md",
+  pause: "pipelines.md#editing-a-pipeline",
+  resume: "pipelines.md#editing-a-pipeline",
+  reread: "mirror.md#reading-a-table-again",
+  verify: "mirror.md#verifying",
+  cutover: "move.md#cutting-over",
+  tap: "troubleshooting.md#watch-records-pass",
+  peek: "troubleshooting.md#watch-records-pass",
+  dead: "troubleshooting.md#correct-dead-letters",
+  cluster: "cluster.md",
+  token: "security.md#tokens-and-roles",
+  backup: "backup.md#save-a-cluster",
+  restore: "backup.md#restore-a-cluster",
+  refill: "cluster.md#a-node-with-a-bad-disk",
+  certs: "security.md#a-secure-node",
+};
 
 /** Returns the page with the current commands. */
 export function updateCommandsPage(page: string): string {
   const overview = COMMANDS.map(({ name, summary }) => [`[\`${name}\`](#${name})`, summary]);
   const sections = {
     overview: markdownTable(["Command", "Purpose"], overview),
-    connection: flagTable(["server", ...CONNECTION_FLAGS]),
+    connection: flagTable((["server", ...CONNECTION_FLAGS] as const).map((name) => flagRow(name))),
+    shared: flagTable(SHARED_ROWS),
     commands: COMMANDS.map(sectionOf).join("\n\n"),
   };
   return Object.entries(sections).reduce(
@@ -25,12 +62,16 @@ export function updateCommandsPage(page: string): string {
 
 function sectionOf(command: CliCommand): string {
   const { name, summary, description, examples } = command;
-  const flags = command.flags.filter((flag) => flag !== "server");
+  const { own = [], shared = [] } = Object.groupBy(
+    flagRowsOf(command),
+    (row) => SHARED_ROWS.some((it) => it.join() === row.join()) ? "shared" : "own",
+  );
+  const sharedNames = shared.map(([flag]) => `\`${flag.match(/--\S+/)}\``).join(", ");
   const lines = examples.map(([comment, line]) =>
     `# ${comment}\n${line.includes(PROGRAM) ? "" : `${PROGRAM} `}${line}`
   );
   const choices = command.arguments.flatMap(({ name, choices = [] }) =>
-    choices.length < 2
+    choices.length < 2 || choices.every((it) => description?.includes(`\n  ${it} `))
       ? []
       : `\`${name}\` is one of ${choices.map((it) => `\`${it}\``).join(", ")}.`
   );
@@ -41,8 +82,9 @@ function sectionOf(command: CliCommand): string {
     ...paragraphsOf(description ?? ""),
     ...paragraphsOf(command.exitCodes === undefined ? "" : `Exit codes:\n${command.exitCodes}`),
     ...choices,
-    ...flags.length === 0 ? [] : [flagTable(flags, command)],
-    `\`\`\`sh\n${lines.join("\n")}\n\`\`\``,
+    ...own.length === 0 ? [] : [flagTable(own)],
+    ...shared.length === 0 ? [] : [`[Shared flags](#shared-flags): ${sharedNames}`],
+    name in GUIDES ? `[Examples](${GUIDES[name]})` : `\`\`\`sh\n${lines.join("\n")}\n\`\`\``,
   ].join("\n\n");
 }
 
@@ -55,10 +97,15 @@ function paragraphsOf(text: string): string[] {
   );
 }
 
-function flagTable(names: readonly FlagName[], command?: CliCommand): string {
-  const rows = names.map((name) => flagRow(name, command))
-    .map(([flag, help]) => [`\`${flag.trim()}\``, escape(help)]);
-  return markdownTable(["Flag", "Meaning"], rows);
+function flagRowsOf(command: CliCommand): [string, string][] {
+  return command.flags.filter((name) => name !== "server").map((name) => flagRow(name, command));
+}
+
+function flagTable(rows: readonly [string, string][]): string {
+  return markdownTable(
+    ["Flag", "Meaning"],
+    rows.map(([flag, help]) => [`\`${flag.trim()}\``, escape(help)]),
+  );
 }
 
 /** Help is plain text. */

@@ -9,7 +9,6 @@ import {
   SECTIONS,
   type Setting,
   SETTINGS,
-  variableOf,
 } from "../../lib/base/config/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
@@ -23,13 +22,12 @@ export function updatePage(page: string): string {
 
 function settingsTable(): string {
   return markdownTable(
-    ["Setting", "Default", "Allowed values", "Description", "Environment variable"],
+    ["Setting", "Default", "Allowed values", "Description"],
     SETTINGS.map((setting) => [
       `\`${setting.path}\``,
       setting.default === undefined ? "required" : `\`${toYaml(setting.default)}\``,
       setting.allowed.replace(/^an integer from /, ""),
       describe(setting),
-      `\`${variableOf(setting)}\``,
     ]),
   );
 }
@@ -40,8 +38,8 @@ function flagsTable(): string {
     return short === undefined ? `\`${long}\`` : `\`-${short}\`, \`${long}\``;
   };
   return markdownTable(
-    ["Flag of `run`", "Setting", "Description"],
-    FLAGS.map((flag) => [names(flag), flag.setting ? `\`${flag.setting}\`` : "", flag.help]),
+    ["Flag of `run`", "Setting or effect"],
+    FLAGS.map((flag) => [names(flag), flag.setting ? `\`${flag.setting}\`` : flag.help]),
   );
 }
 

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { fromFileUrl } from "@std/path";
-import { DEFAULT_CONFIG_FILE, resolveConfig } from "../../lib/base/config/mod.ts";
+import {
+  DEFAULT_CONFIG_FILE,
+  resolveConfig,
+  SETTINGS,
+  variableOf,
+} from "../../lib/base/config/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 import { configFile, PAGE, updatePage } from "./settings.ts";
 
@@ -14,6 +19,12 @@ Deno.test(`${PAGE} has all settings and flags`, () => {
   const page = read(PAGE);
   assert.match(page, /<!-- generated: settings -->/);
   assert.ok(updatePage(page) === page, `${PAGE} is ${OUTDATED}`);
+});
+
+Deno.test(`every variable follows the rule in ${PAGE}`, () => {
+  for (const setting of SETTINGS) {
+    assert.equal(variableOf(setting), `CONVEYOR_${setting.path.replace(".", "__").toUpperCase()}`);
+  }
 });
 
 Deno.test(`${DEFAULT_CONFIG_FILE} has all settings with their defaults`, () => {
