@@ -27,6 +27,13 @@ Deno.test("links between pages lead to files and headings that exist", async () 
   assert.deepEqual(broken, []);
 });
 
+Deno.test("the pages on copies and jobs come first, and need no terms of a cluster", async () => {
+  const [, start = ""] = (await read("docs/README.md")).split(/^## /m);
+  const pages = linksOf(start).map(({ target }) => `docs/${target.replace(/#.*/, "")}`);
+  assert.ok(pages.includes("docs/copy.md") && pages.includes("docs/jobs.md"));
+  for (const page of pages) assert.doesNotMatch(await read(page), /raft|voter|leader/i, page);
+});
+
 Deno.test("ARCHITECTURE.md stays within its word limit", async () => {
   const words = (await read("ARCHITECTURE.md")).trim().split(/\s+/).length;
   assert.ok(

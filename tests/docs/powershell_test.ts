@@ -2,23 +2,15 @@
 
 import assert from "node:assert/strict";
 import { read } from "./commands.ts";
-import { linksOf } from "./page.ts";
 import { findObstacle, findPosixCommands } from "./powershell.ts";
 
 /** The installation page is exempt, since it has separate commands for each system. */
-const INSTALLATION = "docs/install.md";
-
-async function listFirstGuides(): Promise<string[]> {
-  const sections = (await read("docs/README.md")).split(/^## /m);
-  const start = sections.find((section) => section.startsWith("Start\n")) ?? "";
-  return linksOf(start).map(({ target }) => `docs/${target}`);
-}
+const FIRST_GUIDES: readonly string[] = ["copy", "jobs", "pipelines", "control-plane", "concepts"]
+  .map((name) => `docs/${name}.md`);
 
 Deno.test("README and the first guides work in PowerShell, or ask for a POSIX shell", async () => {
-  const guides = (await listFirstGuides()).filter((page) => page !== INSTALLATION);
-  assert.ok(guides.includes("docs/copy.md"));
   const found: string[] = [];
-  for (const page of ["README.md", ...guides]) {
+  for (const page of ["README.md", ...FIRST_GUIDES]) {
     found.push(...findPosixCommands(await read(page)).map((text) => `${page}:${text}`));
   }
   assert.deepEqual(found, []);
