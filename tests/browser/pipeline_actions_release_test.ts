@@ -80,6 +80,13 @@ testInBrowser(
       await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
       const node = cluster.node(1);
       const { page, errors } = await openPage(browser, `${await urlOf(node)}/pipelines/hooks`);
+      // With a sample in each window, the browser would have no connection left for the fourth.
+      for (let i = 0; i < 3; i++) {
+        const other = await page.context().newPage();
+        await other.goto(page.url());
+        await other.getByRole("button", { name: "Stop sampling" }).waitFor();
+      }
+      await page.getByRole("button", { name: "Continue sampling" }).waitFor();
       const sent: string[] = [];
       page.on("request", (it) => it.method() === "POST" && sent.push(it.url().split("/").at(-1)!));
       await press(page, "Pause");

@@ -139,7 +139,11 @@ export function isUnderName(id: string, name: string): boolean {
 /** Throws `aborted` if the client has seen another offset. A partition without a commit has 0. */
 export function requireOffset(expected: string | undefined, offset: bigint = 0n): void {
   if (expected === undefined || BigInt(expected) === offset) return;
-  throw new ConveyorError("aborted", `offset ${expected} was expected, but it is ${offset} now`);
+  const remedy = "if it keeps rising, stop its reader or pause its pipeline first";
+  throw new ConveyorError(
+    "aborted",
+    `offset ${expected} was expected, but it is ${offset} now; ${remedy}`,
+  );
 }
 
 export function checkpointNotFound(serviceId: string): ConveyorError {

@@ -1,20 +1,19 @@
 import * as z from "zod";
 import { operate } from "../../base/auth/mod.ts";
 import type { CancelJobResponse__Output } from "../../../proto/gen/conveyor_etl/job/CancelJobResponse.ts";
-import { count, message } from "./fields.ts";
+import { count, message, queryCount } from "./fields.ts";
 import { required } from "./format.ts";
 import { JOB_SCHEMAS, toPeriodData } from "./job_schemas.ts";
 import { operation } from "./operation.ts";
 
 const permission = operate<{ readonly job_id: string }>(({ job_id }) => [job_id]);
 
-const VERSION_RULE = "Fail if the job has another version by now";
+const REVISION_RULE = "Fail if the job has another `revision` by now";
 
-const queryCount = () => z.coerce.number().pipe(z.uint32()).optional();
 const job = () => z.object({ id: z.string() });
-const seenVersion = () => job().extend({ version: z.uint32().optional().describe(VERSION_RULE) });
+const seenRevision = () => job().extend({ revision: count.optional().describe(REVISION_RULE) });
 const seenJob = () =>
-  seenVersion().extend({
+  seenRevision().extend({
     last_run: z.uint32().optional().describe("Fail if the last run has another number; 0 for none"),
   });
 const result = () => z.object({ job_id: z.string(), message });
@@ -77,6 +76,7 @@ export const JOB_ACTIONS = [
       kind: "action",
       words: ["cancel", "job"],
       arguments: { id: "ID" },
+      flags: { number: "if-run" },
       description: "What the run has committed stays. The schedule continues.",
       examples: [["Stop the current run", "cancel job payments"]],
       text,
@@ -86,10 +86,10 @@ export const JOB_ACTIONS = [
     summary: "Pause the schedule of a job",
     permission,
     route: "POST /api/jobs/{id}/pause",
-    input: seenVersion,
+    input: seenRevision,
     output: pauseResult,
-    run: async ({ id: job_id, version }, call) => {
-      const { changed } = await call({ job_id, ...toExpectations({ version }) });
+    run: async ({ id: job_id, revision }, call) => {
+      const { changed } = await call({ job_id, ...toExpectations({ revision }) });
       const message = `job ${job_id} ${changed ? "paused" : "is paused already"}`;
       return { job_id, message, is_changed: changed };
     },
@@ -97,7 +97,7 @@ export const JOB_ACTIONS = [
       kind: "action",
       words: ["pause", "job"],
       arguments: { id: "ID" },
-      flags: { version: "if-version" },
+      flags: { revision: "if-revision" },
       description: "A paused job starts no run by itself. A run that has started ends as usual.",
       examples: [["Stop the schedule of a job", "pause job payments"]],
       text,
@@ -107,10 +107,10 @@ export const JOB_ACTIONS = [
     summary: "Resume the schedule of a job",
     permission,
     route: "POST /api/jobs/{id}/resume",
-    input: seenVersion,
+    input: seenRevision,
     output: pauseResult,
-    run: async ({ id: job_id, version }, call) => {
-      const { changed } = await call({ job_id, ...toExpectations({ version }) });
+    run: async ({ id: job_id, revision }, call) => {
+      const { changed } = await call({ job_id, ...toExpectations({ revision }) });
       const message = `job ${job_id} ${changed ? "resumed" : "is not paused"}`;
       return { job_id, message, is_changed: changed };
     },
@@ -118,7 +118,7 @@ export const JOB_ACTIONS = [
       kind: "action",
       words: ["resume", "job"],
       arguments: { id: "ID" },
-      flags: { version: "if-version" },
+      flags: { revision: "if-revision" },
       examples: [["Continue the schedule of a job", "resume job payments"]],
       text,
     },
@@ -129,20 +129,22 @@ export const JOB_ACTIONS = [
     route: "DELETE /api/jobs/{id}",
     input: () =>
       job().extend({
-        version: queryCount().describe(VERSION_RULE),
-        dead_letters: queryCount().describe("Fail if the job has more by now"),
+        revision: queryCount.describe(REVISION_RULE),
+        dead_letters: queryCount.pipe(z.uint32().optional()).describe(
+          "Fail if the job has more by now",
+        ),
       }),
     output: result,
-    run: async ({ id: job_id, version, dead_letters }, call) => {
+    run: async ({ id: job_id, revision, dead_letters }, call) => {
       const letters = dead_letters !== undefined && { expected_dead_letters: dead_letters };
-      await call({ job_id, ...toExpectations({ version }), ...letters });
+      await call({ job_id, ...toExpectations({ revision }), ...letters });
       return { job_id, message: `job ${job_id} deleted` };
     },
     command: {
       kind: "action",
       words: ["delete", "job"],
       arguments: { id: "ID" },
-      flags: { version: "if-version" },
+      flags: { revision: "if-revision" },
       examples: [["Delete a job with its history, state and dead letters", "delete job payments"]],
       text,
     },
@@ -150,10 +152,10 @@ export const JOB_ACTIONS = [
 ] as const;
 
 function toExpectations(
-  { version, last_run }: { version?: number | undefined; last_run?: number | undefined },
-): { expected_version?: number; expected_last_run?: number } {
+  { revision, last_run }: { revision?: number | undefined; last_run?: number | undefined },
+): { expected_revision?: number; expected_last_run?: number } {
   return {
-    ...version !== undefined && { expected_version: version },
+    ...revision !== undefined && { expected_revision: revision },
     ...last_run !== undefined && { expected_last_run: last_run },
   };
 }

@@ -69,6 +69,7 @@ const job = () =>
   z.object({
     job_id: z.string(),
     version: count,
+    revision: count.describe("Rises with the version, also if the job is deleted and created"),
     is_enabled: z.boolean(),
     is_paused: z.boolean(),
     schedule: z.object({ cron: z.string(), time_zone: z.string() }).nullable(),
@@ -96,6 +97,7 @@ export function toJobData(job: JobStatus__Output): JobData {
   return {
     job_id: job.job_id,
     version: job.version,
+    revision: Number(job.revision),
     is_enabled: job.enabled,
     is_paused: job.paused,
     schedule: job.schedule,

@@ -7,7 +7,7 @@ export const ACTION_FLAGS: readonly ActionFlag[] = [
   "stage",
   "force",
   "if-revision",
-  "if-version",
+  "if-run",
   "if-backlog",
 ];
 
@@ -22,8 +22,8 @@ export function readGuard(
 ): number | undefined {
   const value = flagValues.get(flag)?.at(-1);
   if (value === undefined) return undefined;
-  // On the wire, a revision or version of 0 turns the check off.
-  const min = flag === "if-backlog" ? 0 : 1;
+  // On the wire, a revision of 0 turns the check off.
+  const min = flag === "if-revision" ? 1 : 0;
   if (/^\d{1,15}$/.test(value) && Number(value) >= min) return Number(value);
   throw new UsageError(
     `--${flag}: must be an integer of at least ${min}, got ${JSON.stringify(value)}`,

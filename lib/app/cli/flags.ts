@@ -152,10 +152,15 @@ const DECLARED_FLAGS = {
   junit: { value: "FILE", help: "Write a report in JUnit XML" },
   "if-revision": {
     value: "N",
-    help: "Fail if the pipeline has another revision; see `describe -o json`",
+    help: "Fail if it has another revision; see `describe -o json`",
   },
   "if-backlog": { value: "COUNT", help: "Fail if more records wait" },
-  "if-version": { value: "N", isRepeatable: true, help: "Fail if it has another version" },
+  "if-run": { value: "N", help: "Do nothing if the job has a later run" },
+  "if-version": {
+    value: "NAME=N",
+    isRepeatable: true,
+    help: "Apply nothing unless NAME has this version, or is new for 0; can be repeated",
+  },
   stage: { value: "STAGE", help: "Only this stage (default: the whole pipeline)" },
   partition: {
     value: "NUMBER",

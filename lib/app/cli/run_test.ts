@@ -77,9 +77,8 @@ Examples:
 
 Flags:
       --force                 Proceed even if records can be lost, skip a step or overwrite newer rows
-      --if-revision N         Fail if the pipeline has another revision; see \`describe -o json\`
+      --if-revision N         Fail if it has another revision; see \`describe -o json\`
       --if-backlog COUNT      Fail if more records wait
-      --if-version N          Fail if it has another version
   -o, --output FORMAT         Output format: table, json, yaml (default table)
   -s, --server HOST:PORT,...  Addresses of nodes, tried in order (default $CONVEYOR_SERVER or 127.0.0.1:50051)
       --token TOKEN           Token for clusters with authentication (default $CONVEYOR_TOKEN)

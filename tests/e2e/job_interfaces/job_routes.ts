@@ -19,7 +19,8 @@ export async function useJobRoutes(api: HttpApiClient): Promise<void> {
   assert.equal((await api.call("GET /api/jobs", {})).jobs[0]?.is_paused, true);
   await api.call("POST /api/jobs/{id}/resume", { id });
 
-  const seen = { id, version: 1, last_run: 0 };
+  const { revision } = await api.call("GET /api/jobs/{id}", { id });
+  const seen = { id, revision, last_run: 0 };
   const { number } = await api.call("POST /api/jobs/{id}/run", seen);
   assert.equal((await api.request("POST /api/jobs/{id}/run", seen)).status, 409);
   await api.call("POST /api/jobs/{id}/backfill", { id, from: "2020-01-01", to: "2022-01-01" });
@@ -31,5 +32,5 @@ export async function useJobRoutes(api: HttpApiClient): Promise<void> {
   });
   assert.equal((await api.call("GET /api/runs", { name: id })).runs.length, 1);
   assert.equal((await api.call("GET /api/jobs/{id}/runs/{number}", { id, number })).number, 1);
-  await api.call("DELETE /api/jobs/{id}", { id, version: 1 });
+  await api.call("DELETE /api/jobs/{id}", { id, revision });
 }

@@ -59,7 +59,10 @@ Deno.test("a reset or a deletion fails if the client has seen something else", (
       const reset = { group_id: "g", source_id: "s", offset: 1, reset: true };
       await grpc.call(method, { ...reset, offset: 9, expected_offset: 0 });
       const { code, details } = await grpc.callError(method, { ...reset, expected_offset: 5 });
-      assert.deepEqual([code, details], [Code.ABORTED, "offset 5 was expected, but it is 9 now"]);
+      assert.deepEqual([code, details], [
+        Code.ABORTED,
+        "offset 5 was expected, but it is 9 now; if it keeps rising, stop its reader or pause its pipeline first",
+      ]);
       await grpc.call(method, { ...reset, expected_offset: 9 });
     }
     const { created_at } = await grpc.call(SaveCheckpoint, { service_id: "a" });

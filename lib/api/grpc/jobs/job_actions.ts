@@ -9,10 +9,10 @@ import { findReturn } from "../rpc/manifest_files.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { checkName, RequestErrors } from "../rpc/validation.ts";
 import { requireJob } from "./find_job.ts";
-import { findUnfinishedBackfill, toWirePeriod } from "./responses.ts";
+import { findUnfinishedBackfill, revisionOf, toWirePeriod } from "./responses.ts";
 
 /** What the client has seen of a job. */
-type Expectations = { readonly expected_version?: number; readonly expected_last_run?: number };
+type Expectations = { readonly expected_revision?: string; readonly expected_last_run?: number };
 
 /**
  * The methods of JobService that change a job. Each reads it first, so no command of jobs reaches a cluster
@@ -81,14 +81,15 @@ export function addJobActions(
   }
 
   methods.unary(DeleteJob, async (request, call) => {
-    const { job_id: jobId, expected_version: expectedVersion, expected_dead_letters = Infinity } =
-      request;
+    const { job_id: jobId, expected_dead_letters = Infinity } = request;
     const comeback = await findReturn(context, jobId, call);
     if (comeback !== undefined) {
       const message = `job ${comeback}; remove it from that file first`;
       throw new ConveyorError("failed_precondition", message);
     }
     const job = await readJob(jobId, call);
+    checkExpectations(job, request);
+    const expectedVersion = request.expected_revision === undefined ? undefined : job.version;
     if (job.letters.length > expected_dead_letters) {
       throw changedMeanwhile(job, "more dead letters");
     }
@@ -98,12 +99,15 @@ export function addJobActions(
 }
 
 function checkExpectations(job: Job, expected: Expectations): void {
-  const { expected_version = job.version, expected_last_run = job.lastRunNumber } = expected;
-  if (expected_version !== job.version) {
-    const message = `version ${expected_version} was expected, but ${
-      nameOf(job)
-    } has ${job.version}`;
-    throw new ConveyorError("aborted", message);
+  const { expected_revision = revisionOf(job), expected_last_run = job.lastRunNumber } = expected;
+  if (Number(expected_revision) < job.createdRevision) {
+    throw new ConveyorError(
+      "aborted",
+      `${nameOf(job)} was deleted and created again; check it first`,
+    );
+  }
+  if (Number(expected_revision) !== revisionOf(job)) {
+    throw changedMeanwhile(job, `version ${job.version}`);
   }
   if (expected_last_run === job.lastRunNumber) return;
   throw changedMeanwhile(job, `run ${job.lastRunNumber}`);

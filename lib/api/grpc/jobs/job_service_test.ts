@@ -69,7 +69,7 @@ Deno.test("a request that names what its client has seen is refused after a chan
   withJobServer(async (grpc) => {
     const { RunJob, BackfillJob, CancelJob, DeleteJob } = grpc.protos.jobs;
     await put(grpc);
-    const seen = { job_id, expected_version: 1, expected_last_run: 0 };
+    const seen = { job_id, expected_last_run: 0 };
     await grpc.call(RunJob, seen);
     await playRun(grpc.plane, job_id, "succeeded");
     assert.match(await failureOf(grpc.call(RunJob, seen)), /^ABORTED: .* has run 1 by now/);
@@ -96,6 +96,17 @@ Deno.test("a request that names what its client has seen is refused after a chan
       await failureOf(grpc.call(DeleteJob, { job_id, expected_dead_letters: 0 })),
       /^ABORTED: .* more dead letters/,
     );
+  }));
+
+Deno.test("a revision does not fit a later job of the same name and version", () =>
+  withJobServer(async (grpc) => {
+    const { GetJob, DeleteJob } = grpc.protos.jobs;
+    await put(grpc);
+    const { status } = await grpc.call(GetJob, { job_id });
+    const seen = { job_id, expected_revision: status!.revision };
+    await grpc.call(DeleteJob, seen);
+    await put(grpc);
+    assert.match(await failureOf(grpc.call(DeleteJob, seen)), /^ABORTED: .* created again/);
   }));
 
 Deno.test("pages list each job and each run once, the newest run first", () =>

@@ -45,6 +45,7 @@ export function toJobStatus(
   return {
     job_id: pipeline.id,
     version: job.version,
+    revision: revisionOf(job),
     enabled: pipeline.enabled,
     paused: job.isPaused,
     schedule,
@@ -122,4 +123,9 @@ function describeRun({ spec }: Job, { trigger, slot, period, skipped }: Run): st
 
 function toOptionalTime(time: Millis | undefined): Timestamp | null {
   return time === undefined ? null : toTimestamp(time);
+}
+
+/** Each version takes an entry of the log, so a later job of the same name has a higher result. */
+export function revisionOf({ createdRevision, version }: Job): number {
+  return createdRevision + version - 1;
 }

@@ -7,7 +7,7 @@ const PROGRAM = "conveyor-etl-router";
 
 type Pipeline = { readonly id: string };
 type Job = { readonly id: string };
-type SeenJob = Job & { readonly version: number };
+type SeenJob = Job & { readonly revision: number; readonly last_run?: number };
 type SeenPipeline = Pipeline & { readonly revision?: number | undefined };
 type Stage = SeenPipeline & { readonly stage_id?: string | undefined };
 type Cutover = Pipeline & {
@@ -70,7 +70,8 @@ export const COMMANDS = {
     jobCommand("run", job, ...(job.from_start ? ["--from-start"] : [])),
   backfillJob: (job: SeenJob & { readonly from: string; readonly to: string }) =>
     jobCommand("run", job, ...flag("from", job.from), ...flag("to", job.to)),
-  cancelJob: ({ id }: Job) => command("cancel", "job", id),
+  cancelJob: ({ id, number }: Job & { readonly number: number }) =>
+    command("cancel", "job", id, ...flag("if-run", number)),
   pauseJob: (job: SeenJob) => jobCommand("pause", job),
   resumeJob: (job: SeenJob) => jobCommand("resume", job),
   deleteJob: (job: SeenJob) => jobCommand("delete", job),
@@ -108,8 +109,19 @@ function command(...args: readonly string[]): string {
   return [PROGRAM, ...quoted].join(" ");
 }
 
-function jobCommand(name: string, { id, version }: SeenJob, ...flags: readonly string[]): string {
-  return command(name, "job", id, ...flags, ...flag("if-version", version));
+function jobCommand(
+  name: string,
+  { id, revision, last_run }: SeenJob,
+  ...flags: readonly string[]
+): string {
+  return command(
+    name,
+    "job",
+    id,
+    ...flags,
+    ...flag("if-revision", revision),
+    ...flag("if-run", last_run),
+  );
 }
 
 function flag(name: string, value: string | number | undefined): string[] {

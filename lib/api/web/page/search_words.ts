@@ -1,6 +1,5 @@
 /** What only an expression has. It need not be valid: a mistake must get its error, and not be searched as text. */
-const SYNTAX =
-  /\b(record|json|metadata)[.[]|[=<>]|&&|\|\||[\p{L}\p{N}]\(|\sin\s*\[|^!|^(true|false)$/iu;
+const SYNTAX = /\b(record|json|metadata)[.[]|[=<>]|&&|\|\||[\p{L}\p{N}]\(|\sin\s*\[|^!/iu;
 
 const QUOTED = /^"([^"]+)"$/;
 
@@ -12,10 +11,11 @@ export function isExpression(text: string): boolean {
 export function toExpression(text: string): string {
   if (isExpression(text)) return text;
   const typed = QUOTED.exec(text)?.[1] ?? text;
-  // JSON escapes quotes and backslashes, and some writers escape all but ASCII.
+  // JSON escapes quotes and backslashes, and some writers escape slashes, or all but ASCII.
   const escaped = escapeJson(typed);
   const forms = [typed, escaped, escapeUnicode(escaped), escapeUnicode(escaped.toLowerCase())];
-  const distinct = new Set(forms.map((form) => form.toLowerCase()));
+  const withSlashes = forms.flatMap((form) => [form, form.replaceAll("/", "\\/")]);
+  const distinct = new Set(withSlashes.map((form) => form.toLowerCase()));
   return [...distinct]
     .map((form) => `string(record.payload).lower().contains(${JSON.stringify(form)})`)
     .join(" || ");

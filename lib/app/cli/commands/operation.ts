@@ -28,7 +28,7 @@ export async function runDeclared(
     flag !== "force" && invocation.flagValues.has(flag) && !flags.includes(flag)
   );
   if (foreign !== undefined) {
-    const owner = foreign === "if-version" ? "jobs" : "pipelines";
+    const owner = foreign === "if-revision" ? "pipelines and jobs" : "pipelines";
     throw new UsageError(`--${foreign}: is only for ${owner}`);
   }
   const args = invocation.args.slice(command.words.length - 1);

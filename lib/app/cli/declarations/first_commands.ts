@@ -50,10 +50,6 @@ export const FIRST_COMMANDS: readonly CliCommand[] = [
       "pipeline at the same time, its change is not overwritten.",
     arguments: [],
     flags: ["file", "dry-run", "if-version", "output", "server"],
-    flagValueNames: { "if-version": "NAME=N" },
-    flagHelp: {
-      "if-version": "Apply nothing unless NAME has this version, or is new for 0; can be repeated",
-    },
     requiredFlags: ["file"],
     examples: [
       ["Apply all manifests in a directory and its subdirectories", "apply -f pipelines/"],

@@ -13,7 +13,7 @@ export const RUN_JOB: CliCommand = {
   3  finished, with dead letters
   4  finished, but records are lost or changed`,
   arguments: [{ name: "job", isRequired: true, choices: ["job"] }, ID],
-  flags: ["from", "to", "from-start", "if-version", "no-wait", "output", "server"],
+  flags: ["from", "to", "from-start", "if-revision", "if-run", "no-wait", "output", "server"],
   flagHelp: {
     from: "Run the periods that start at or after this date or time, in the job's time zone",
     to: "End of that range; a period that starts then is not included",

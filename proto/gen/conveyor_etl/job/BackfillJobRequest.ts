@@ -1,5 +1,7 @@
 // Original file: job.proto
 
+import type { Long } from "@grpc/proto-loader";
+
 export interface BackfillJobRequest {
   "job_id"?: string;
   /**
@@ -9,11 +11,11 @@ export interface BackfillJobRequest {
   "from"?: string;
   "to"?: string;
   /**
-   * The call fails if the job has another version, or another last run.
+   * The call fails if the job has another `revision`, or another last run.
    */
-  "expected_version"?: number;
+  "expected_revision"?: number | string | Long;
   "expected_last_run"?: number;
-  "_expected_version"?: "expected_version";
+  "_expected_revision"?: "expected_revision";
   "_expected_last_run"?: "expected_last_run";
 }
 
@@ -26,10 +28,10 @@ export interface BackfillJobRequest__Output {
   "from": string;
   "to": string;
   /**
-   * The call fails if the job has another version, or another last run.
+   * The call fails if the job has another `revision`, or another last run.
    */
-  "expected_version"?: number;
+  "expected_revision"?: string;
   "expected_last_run"?: number;
-  "_expected_version"?: "expected_version";
+  "_expected_revision"?: "expected_revision";
   "_expected_last_run"?: "expected_last_run";
 }

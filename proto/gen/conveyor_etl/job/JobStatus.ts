@@ -24,6 +24,7 @@ import type {
   RunMark as _conveyor_etl_job_RunMark,
   RunMark__Output as _conveyor_etl_job_RunMark__Output,
 } from "../../conveyor_etl/job/RunMark.ts";
+import type { Long } from "@grpc/proto-loader";
 
 export interface JobStatus {
   "job_id"?: string;
@@ -62,6 +63,10 @@ export interface JobStatus {
    * The dead letters whose replay is requested and has not ended.
    */
   "replays_waiting"?: number;
+  /**
+   * Rises with the version. Unlike that, it does not start again if the job is deleted and created.
+   */
+  "revision"?: number | string | Long;
 }
 
 export interface JobStatus__Output {
@@ -101,4 +106,8 @@ export interface JobStatus__Output {
    * The dead letters whose replay is requested and has not ended.
    */
   "replays_waiting": number;
+  /**
+   * Rises with the version. Unlike that, it does not start again if the job is deleted and created.
+   */
+  "revision": string;
 }

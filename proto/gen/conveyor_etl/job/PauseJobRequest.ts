@@ -1,19 +1,21 @@
 // Original file: job.proto
 
+import type { Long } from "@grpc/proto-loader";
+
 export interface PauseJobRequest {
   "job_id"?: string;
   /**
-   * Fails with ABORTED if the job has another version.
+   * Fails with ABORTED if the job has another `revision`.
    */
-  "expected_version"?: number;
-  "_expected_version"?: "expected_version";
+  "expected_revision"?: number | string | Long;
+  "_expected_revision"?: "expected_revision";
 }
 
 export interface PauseJobRequest__Output {
   "job_id": string;
   /**
-   * Fails with ABORTED if the job has another version.
+   * Fails with ABORTED if the job has another `revision`.
    */
-  "expected_version"?: number;
-  "_expected_version"?: "expected_version";
+  "expected_revision"?: string;
+  "_expected_revision"?: "expected_revision";
 }

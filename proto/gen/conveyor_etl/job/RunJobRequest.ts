@@ -1,5 +1,7 @@
 // Original file: job.proto
 
+import type { Long } from "@grpc/proto-loader";
+
 export interface RunJobRequest {
   "job_id"?: string;
   /**
@@ -7,14 +9,14 @@ export interface RunJobRequest {
    */
   "from_start"?: boolean;
   /**
-   * Fails with ABORTED if the job has another version.
+   * Fails with ABORTED if the job has another `revision`.
    */
-  "expected_version"?: number;
+  "expected_revision"?: number | string | Long;
   /**
    * Fails with ABORTED if the last run has another number; 0 if there must be none.
    */
   "expected_last_run"?: number;
-  "_expected_version"?: "expected_version";
+  "_expected_revision"?: "expected_revision";
   "_expected_last_run"?: "expected_last_run";
 }
 
@@ -25,13 +27,13 @@ export interface RunJobRequest__Output {
    */
   "from_start": boolean;
   /**
-   * Fails with ABORTED if the job has another version.
+   * Fails with ABORTED if the job has another `revision`.
    */
-  "expected_version"?: number;
+  "expected_revision"?: string;
   /**
    * Fails with ABORTED if the last run has another number; 0 if there must be none.
    */
   "expected_last_run"?: number;
-  "_expected_version"?: "expected_version";
+  "_expected_revision"?: "expected_revision";
   "_expected_last_run"?: "expected_last_run";
 }

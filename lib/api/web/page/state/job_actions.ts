@@ -16,7 +16,7 @@ export function runNow(job: Job, isFromStart: boolean): Action {
       : `${subject} It does not wait for other jobs.`,
     button: `Run ${id}`,
     isRisk: isFromStart,
-    command: () => COMMANDS.runJob({ id, version: job.version, from_start: isFromStart }),
+    command: () => COMMANDS.runJob({ ...seenOf(job), from_start: isFromStart }),
     run: () =>
       call("POST /api/jobs/{id}/run", { ...seenOf(job), from_start: isFromStart }).then(messageOf),
   };
@@ -32,7 +32,7 @@ export function backfill(job: Job): Action {
     button: `Backfill ${id}`,
     fields: [{ ...field, label: "From" }, { ...field, label: "To (not included)" }],
     command: (from, to) =>
-      COMMANDS.backfillJob({ id, version: job.version, from: from || "FROM", to: to || "TO" }),
+      COMMANDS.backfillJob({ ...seenOf(job), from: from || "FROM", to: to || "TO" }),
     run: (from = "", to = "") =>
       call("POST /api/jobs/{id}/backfill", { ...seenOf(job), from: from.trim(), to: to.trim() })
         .then(messageOf),
@@ -48,7 +48,7 @@ export function cancel({ job_id: id, last_run: run, backfill }: Job): Action {
     button: `Cancel ${subject}`,
     dismissal: "Keep it",
     isRisk: true,
-    command: () => COMMANDS.cancelJob({ id }),
+    command: () => COMMANDS.cancelJob({ id, number: run?.number ?? 0 }),
     run: () =>
       call("POST /api/jobs/{id}/cancel", {
         id,
@@ -58,25 +58,25 @@ export function cancel({ job_id: id, last_run: run, backfill }: Job): Action {
   };
 }
 
-export function pause({ job_id: id, version }: Job): Action {
+export function pause({ job_id: id, revision }: Job): Action {
   return {
     title: `Pause ${id}?`,
     text: "Its schedule stops, and the jobs after it wait. A run that has started ends as usual.",
     button: `Pause ${id}`,
-    command: () => COMMANDS.pauseJob({ id, version }),
-    run: () => call("POST /api/jobs/{id}/pause", { id, version }).then(messageOf),
+    command: () => COMMANDS.pauseJob({ id, revision }),
+    run: () => call("POST /api/jobs/{id}/pause", { id, revision }).then(messageOf),
   };
 }
 
-export function resume({ job_id: id, version, uses_period }: Job): Action {
+export function resume({ job_id: id, revision, uses_period }: Job): Action {
   return {
     title: `Resume ${id}?`,
     text: uses_period
       ? "It runs once for each period that it has missed."
       : "If it has missed slots, it runs once now.",
     button: `Resume ${id}`,
-    command: () => COMMANDS.resumeJob({ id, version }),
-    run: () => call("POST /api/jobs/{id}/resume", { id, version }).then(messageOf),
+    command: () => COMMANDS.resumeJob({ id, revision }),
+    run: () => call("POST /api/jobs/{id}/resume", { id, revision }).then(messageOf),
   };
 }
 
@@ -93,24 +93,24 @@ export function dismiss({ job_id: id, recent_runs: runs }: Job): Action {
   };
 }
 
-export function remove({ job_id: id, version, dead_letters }: Job, onDone: () => void): Action {
+export function remove({ job_id: id, revision, dead_letters }: Job, onDone: () => void): Action {
   const letters = dead_letters === 0 ? "" : `, with ${plural(dead_letters, "dead letter")}`;
   return {
     title: `Delete ${id}?`,
     text: `Its manifest, history and state are deleted${letters}. What it has written stays.`,
     button: `Delete ${id}`,
     isRisk: true,
-    command: () => COMMANDS.deleteJob({ id, version }),
+    command: () => COMMANDS.deleteJob({ id, revision }),
     run: async () => {
-      const { message } = await call("DELETE /api/jobs/{id}", { id, version, dead_letters });
+      const { message } = await call("DELETE /api/jobs/{id}", { id, revision, dead_letters });
       onDone();
       return message;
     },
   };
 }
 
-function seenOf(job: Job): { id: string; version: number; last_run: number } {
-  return { id: job.job_id, version: job.version, last_run: job.last_run?.number ?? 0 };
+function seenOf(job: Job): { id: string; revision: number; last_run: number } {
+  return { id: job.job_id, revision: job.revision, last_run: job.last_run?.number ?? 0 };
 }
 
 function messageOf({ message }: { readonly message: string }): string {

@@ -35,7 +35,7 @@ export function run(invocation: Invocation, io: Io): Promise<number> {
 async function runOnce(client: ClusterClient, invocation: Invocation, io: Io): Promise<number> {
   const { args: [, id = ""], flagValues } = invocation;
   const requested = await RUN.run(
-    { id, from_start: flagValues.has("from-start"), version: readGuard("if-version", invocation) },
+    { id, from_start: flagValues.has("from-start"), ...readGuards(invocation) },
     (request) => client.call(loadProtos().jobs.RunJob, request),
   );
   if (!announce(requested, invocation, io)) return EXIT.ok;
@@ -52,7 +52,7 @@ async function runBackfill(
 ): Promise<number> {
   const [, id = ""] = invocation.args;
   const requested = await BACKFILL.run(
-    { id, ...times, version: readGuard("if-version", invocation) },
+    { id, ...times, ...readGuards(invocation) },
     (request) => client.call(loadProtos().jobs.BackfillJob, request),
   );
   if (!announce(requested, invocation, io)) return EXIT.ok;
@@ -67,6 +67,13 @@ async function runBackfill(
   if (!isCancelled) return worst;
   io.err(`the backfill of job ${id} was cancelled before its last period\n`);
   return EXIT.failure;
+}
+
+function readGuards(invocation: Invocation): Record<"revision" | "last_run", number | undefined> {
+  return {
+    revision: readGuard("if-revision", invocation),
+    last_run: readGuard("if-run", invocation),
+  };
 }
 
 /** Returns whether the command waits. If it does, standard output is for the results. */

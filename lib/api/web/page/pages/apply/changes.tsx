@@ -83,7 +83,7 @@ export function ChangesPanel(props: Props): JSX.Element {
 
 const TEXTS: Readonly<Record<PipelineChange["action"], string>> = {
   created: "is new. It starts when you apply.",
-  updated: "is updated.",
+  updated: "changes when you apply.",
   unchanged: "doesn't change.",
   failed: "can't be applied:",
   skipped: "is not applied.",

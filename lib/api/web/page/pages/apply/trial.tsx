@@ -1,8 +1,11 @@
+import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Output } from "../../../../http/api/contract.ts";
 import { call } from "../../api/client.ts";
 import { messageOf } from "../../api/errors.ts";
+import { draftOf, setDraft } from "../../state/drafts.ts";
+import { SAMPLE_DRAFT } from "./use_manifest.ts";
 import { readEvents } from "../../api/events.ts";
 import { Badge, Notice } from "../../components/basics.tsx";
 import { Editor } from "../../components/editor.tsx";
@@ -23,15 +26,19 @@ type Props = {
   readonly onFields: (fields: readonly string[]) => void;
 };
 
+/** By stage. They stay while other views are shown. */
+const givenAnswers = signal<Readonly<Record<string, string>>>({});
+
 /** Shows sample records after every step of the text. */
 export function TrialPanel({ validation, onFields }: Props): JSX.Element {
-  const [text, setText] = useState("");
+  const text = draftOf(SAMPLE_DRAFT) ?? "";
+  const setText = (typed: string) => setDraft(SAMPLE_DRAFT, typed || undefined);
   const [sample, setSample] = useState<Sample>();
   const [note, setNote] = useState("");
   const [result, setResult] = useState<{ trial?: Trial; problem?: string }>({});
   const [chosen, setChosen] = useState("");
   const [uncalled, setUncalled] = useState<readonly string[]>([]);
-  const [given, setGiven] = useState<Readonly<Record<string, string>>>({});
+  const given = givenAnswers.value;
   const pipelines = validation?.pipelines.filter(({ is_job }) => !is_job) ?? [];
   const pipeline = pipelines.find((one) => one.pipeline_id === chosen) ?? pipelines[0];
   const [manifest, pipeline_id] = [validation?.manifest, pipeline?.pipeline_id];
@@ -120,7 +127,7 @@ export function TrialPanel({ validation, onFields }: Props): JSX.Element {
             </span>
             <Editor
               value={given[id] ?? ""}
-              onInput={(json) => setGiven((before) => ({ ...before, [id]: json }))}
+              onInput={(json) => givenAnswers.value = { ...givenAnswers.value, [id]: json }}
               labelledBy={`answer-${i}`}
             />
           </div>

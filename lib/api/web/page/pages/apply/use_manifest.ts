@@ -4,6 +4,9 @@ import { messageOf } from "../../api/errors.ts";
 import { draftOf, setDraft } from "../../state/drafts.ts";
 
 /** The stored manifest that an edit starts from. */
+/** The name of the draft with the records to try. */
+export const SAMPLE_DRAFT = "sample";
+
 export type Base = { readonly manifest: string; readonly tag: string };
 
 /** The base of a new pipeline or job. */
@@ -36,7 +39,11 @@ export function useManifest(id: string, isJob: boolean, example: string): Editin
     setDraft(name, edit.text === originalOf(edit.base) ? undefined : JSON.stringify(edit));
   };
   const edit = draft === undefined ? base && { base, text: originalOf(base) } : JSON.parse(draft);
-  return { edit, setEdit, dropDraft: () => setDraft(name), error };
+  const dropDraft = () => {
+    setDraft(name);
+    setDraft(SAMPLE_DRAFT);
+  };
+  return { edit, setEdit, dropDraft, error };
 }
 
 export async function loadBase(id: string, isJob: boolean): Promise<Base> {

@@ -7,6 +7,7 @@ import { Editor } from "../../components/editor.tsx";
 import { Payload } from "../../components/payload.tsx";
 import { formatBytes, plural } from "../../format.ts";
 import { compactJson, formatJson, isJson } from "../../json_text.ts";
+import { findLineEnd, withLineEnd } from "../../line_ends.ts";
 import { ask, perform } from "../../state/actions.ts";
 import { ROOT, setQuery } from "../../state/address.ts";
 import { isBusy } from "../../state/bulk.ts";
@@ -60,8 +61,9 @@ export function LetterPanel({ letter }: Props): JSX.Element {
 function Content({ letter, children }: Props & { readonly children: JSX.Element }): JSX.Element {
   const { payload } = letter.record;
   const isEditable = payload.encoding === "text" && !payload.is_truncated &&
-    payload.byte_length <= EDITABLE_BYTES;
-  const original = isEditable ? formatJson(payload.value) : "";
+    payload.byte_length <= EDITABLE_BYTES &&
+    (findLineEnd(payload.value) !== undefined || isJson(payload.value));
+  const original = isEditable ? withLineEnd(formatJson(payload.value), "\n") : "";
   const correction = correctionOf(letter);
   const isCorrected = correction !== undefined;
   const text = correction ?? original;
@@ -147,9 +149,10 @@ export function DropCorrection({ letter }: { readonly letter: LetterAddress }): 
   );
 }
 
-/** JSON that came without line breaks goes back without them. */
+/** JSON that came without line breaks goes back without them, and other text with its own line ends. */
 function restore(text: string, original: string): string {
-  return original === compactJson(original) ? compactJson(text) : text;
+  const restored = original === compactJson(original) ? compactJson(text) : text;
+  return withLineEnd(restored, findLineEnd(original) ?? "\n");
 }
 
 function Metadata({ letter: { record } }: Props): JSX.Element | null {

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { ApiRecord, Pipeline, Stage, TappedRecord } from "../../../../http/api/contract.ts";
 import { useTap } from "../../api/tap.ts";
 import { Time } from "../../components/basics.tsx";
@@ -32,7 +32,7 @@ export function TapPanel(props: Props): JSX.Element {
 }
 
 function Sample({ pipeline, stage }: Props): JSX.Element {
-  const [isOn, setOn] = useState(true);
+  const [isOn, setOn] = useOnInOneWindow();
   const [kept, setKept] = useState<TappedRecord>();
   const where = whereInAddress();
   const { records, oneIn, counts, error } = useTap(pipeline.id, stage.id, where, isOn);
@@ -103,6 +103,19 @@ function Sample({ pipeline, stage }: Props): JSX.Element {
       {selected !== undefined && <Details tapped={selected} />}
     </section>
   );
+}
+
+/** Browsers allow six connections to a node, and each window has one already. So a new sample stops the others. */
+function useOnInOneWindow(): [isOn: boolean, setOn: (isOn: boolean) => void] {
+  const [isOn, setOn] = useState(true);
+  useEffect(() => {
+    if (!isOn) return;
+    const windows = new BroadcastChannel("tap");
+    windows.postMessage("started");
+    windows.onmessage = () => setOn(false);
+    return () => windows.close();
+  }, [isOn]);
+  return [isOn, setOn];
 }
 
 function columnsWith(open: (tapped: TappedRecord) => void): Column<TappedRecord>[] {
