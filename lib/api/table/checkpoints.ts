@@ -89,6 +89,7 @@ export const CHECKPOINT_OPERATIONS = [
       kind: "action",
       words: ["delete", "checkpoint"],
       arguments: { service_id: "ID" },
+      flags: { created_at: "if-created" },
       examples: [[
         "Delete the checkpoint of the service with the id mask-1",
         "delete checkpoint mask-1",

@@ -2,8 +2,7 @@ import type { z } from "zod";
 import type { Permission } from "../../base/auth/mod.ts";
 import type { Services } from "./services.ts";
 
-/** The flags that start with `if-` take a count. */
-export type ActionFlag = "stage" | "force" | "if-revision" | "if-run" | "if-backlog";
+export type ActionFlag = "stage" | "force" | "if-revision" | "if-run" | "if-created" | "if-backlog";
 
 /** A command that makes one call, and prints a sentence. */
 export type ActionCommand<Input, Output> = {

@@ -3,21 +3,24 @@ import type { ActionFlag } from "../../api/table/mod.ts";
 import type { Invocation } from "./command.ts";
 import { UsageError } from "./errors.ts";
 
-export const ACTION_FLAGS: readonly ActionFlag[] = [
-  "stage",
-  "force",
-  "if-revision",
-  "if-run",
-  "if-backlog",
-];
+/** What each flag is for, if a command has it for only some of its keywords. */
+export const FLAG_OWNERS: ReadonlyMap<ActionFlag, string> = new Map([
+  ["stage", "pipelines"],
+  ["if-revision", "pipelines and jobs"],
+  ["if-backlog", "pipelines"],
+  ["if-created", "checkpoints"],
+]);
 
 export function readActionFlag(flag: ActionFlag, invocation: Invocation): unknown {
   if (flag === "force") return invocation.force;
-  return flag === "stage" ? invocation.flagValues.get(flag)?.at(-1) : readGuard(flag, invocation);
+  if (flag !== "stage" && flag !== "if-created") return readGuard(flag, invocation);
+  const value = invocation.flagValues.get(flag)?.at(-1);
+  if (flag === "stage" || value === undefined || !Number.isNaN(Date.parse(value))) return value;
+  throw new UsageError(`--${flag}: must be a time in RFC 3339, got ${JSON.stringify(value)}`);
 }
 
 export function readGuard(
-  flag: Extract<ActionFlag, `if-${string}`>,
+  flag: "if-revision" | "if-backlog" | "if-run",
   { flagValues }: Invocation,
 ): number | undefined {
   const value = flagValues.get(flag)?.at(-1);

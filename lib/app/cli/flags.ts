@@ -155,6 +155,7 @@ const DECLARED_FLAGS = {
     help: "Fail if it has another revision; see `describe -o json`",
   },
   "if-backlog": { value: "COUNT", help: "Fail if more records wait" },
+  "if-created": { value: "TIME", help: "Fail if the checkpoint was created at another time" },
   "if-run": { value: "N", help: "Do nothing if the job has a later run" },
   "if-version": {
     value: "NAME=N",

@@ -79,6 +79,7 @@ Flags:
       --force                 Proceed even if records can be lost, skip a step or overwrite newer rows
       --if-revision N         Fail if it has another revision; see \`describe -o json\`
       --if-backlog COUNT      Fail if more records wait
+      --if-created TIME       Fail if the checkpoint was created at another time
   -o, --output FORMAT         Output format: table, json, yaml (default table)
   -s, --server HOST:PORT,...  Addresses of nodes, tried in order (default $CONVEYOR_SERVER or 127.0.0.1:50051)
       --token TOKEN           Token for clusters with authentication (default $CONVEYOR_TOKEN)

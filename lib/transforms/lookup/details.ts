@@ -141,8 +141,8 @@ steps:
 \`\`\`
 
 The file is read as by the [file source](file.md#formats), so values from CSV are strings. Two strings are
-compared as text. A number is compared by value: 1.5 finds \`1.50\` and 7 finds \`7\`, but not \`007\`. If several
-rows have the same key, the last is used, with a warning. In a JSON table, a column can be a path such as \`address.zip\`.
+compared as text. A number is compared by value: 1.5 finds \`1.50\` and 7 finds \`7\`, but not \`007\`. If different
+rows have its key, a record becomes a dead letter. In a JSON table, a column can be a path such as \`address.zip\`.
 
 The table is kept in memory, where it takes about the size of its CSV file plus 20 bytes per row. When the file
 changes, it is read again before the next batch. Replace it by renaming a new file to its name: a file that is

@@ -89,7 +89,8 @@ export const COMMANDS = {
     command("get", "offsets", ...(source_id === undefined ? [] : [source_id])),
   saveCheckpoint: (serviceId: string, file: string) =>
     command("get", "checkpoints", serviceId, "--save", file),
-  deleteCheckpoint: (serviceId: string) => command("delete", "checkpoint", serviceId),
+  deleteCheckpoint: (serviceId: string, createdAt: string) =>
+    command("delete", "checkpoint", serviceId, ...flag("if-created", createdAt)),
   resetOffset: ({ source_id, to, partition }: {
     readonly source_id: string;
     readonly to: string;

@@ -1,6 +1,6 @@
 import { runOperation } from "../../../api/operations/run_operation.ts";
 import type { ActionCommand, AnyOperation, ListCommand } from "../../../api/table/mod.ts";
-import { ACTION_FLAGS, readActionFlag } from "../action_flags.ts";
+import { FLAG_OWNERS, readActionFlag } from "../action_flags.ts";
 import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
@@ -23,13 +23,9 @@ export async function runDeclared(
   const { command } = row;
   if (command === undefined) throw new Error(`${row.method} has no command`);
   const flags = command.kind === "action" ? Object.values(command.flags ?? {}) : [];
-  // All kinds of `delete` accept --force, though only pipelines need it.
-  const foreign = ACTION_FLAGS.find((flag) =>
-    flag !== "force" && invocation.flagValues.has(flag) && !flags.includes(flag)
-  );
-  if (foreign !== undefined) {
-    const owner = foreign === "if-revision" ? "pipelines and jobs" : "pipelines";
-    throw new UsageError(`--${foreign}: is only for ${owner}`);
+  for (const [flag, owner] of FLAG_OWNERS) {
+    if (!invocation.flagValues.has(flag) || flags.includes(flag)) continue;
+    throw new UsageError(`--${flag}: is only for ${owner}`);
   }
   const args = invocation.args.slice(command.words.length - 1);
   const { data, text } = await withClient(invocation.servers, io, (client) => {

@@ -131,7 +131,7 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
       { name: "KIND", isRequired: true, choices: keywordsOf("delete") },
       ID,
     ],
-    flags: ["force", "if-revision", "if-backlog", "output", "server"],
+    flags: ["force", "if-revision", "if-backlog", "if-created", "output", "server"],
     examples: examplesOf("delete"),
     load: () => loadOperation("delete"),
   },

@@ -3,10 +3,10 @@ import { call } from "../../api/client.ts";
 import { messageOf } from "../../api/errors.ts";
 import { draftOf, setDraft } from "../../state/drafts.ts";
 
-/** The stored manifest that an edit starts from. */
 /** The name of the draft with the records to try. */
 export const SAMPLE_DRAFT = "sample";
 
+/** The stored manifest that an edit starts from. */
 export type Base = { readonly manifest: string; readonly tag: string };
 
 /** The base of a new pipeline or job. */

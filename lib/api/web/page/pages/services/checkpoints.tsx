@@ -130,7 +130,7 @@ function deleteAction({ service_id, checkpoint_id, created_at }: Checkpoint): Ac
       "This cannot be undone.",
     button: "Delete checkpoint",
     isRisk: true,
-    command: () => COMMANDS.deleteCheckpoint(service_id),
+    command: () => COMMANDS.deleteCheckpoint(service_id, created_at),
     run: async () => {
       const seen = { service_id, created_at };
       return (await call("DELETE /api/checkpoints/{service_id}", seen)).message;
