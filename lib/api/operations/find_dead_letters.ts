@@ -4,6 +4,7 @@ import type { DeadRecord__Output } from "../../../proto/gen/conveyor_etl/router/
 import { ConveyorError } from "../../base/mod.ts";
 import type { GrpcCaller } from "../grpc/mod.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
+import { formatTime } from "../table/mod.ts";
 import {
   areSeveralRecords,
   checksumOf,
@@ -58,6 +59,30 @@ export async function findDeadLetters(
     unreachableNodes,
     exact: { ids: exact.map(({ id }) => id), id_checksums: exact.map((it) => it.checksum ?? 0) },
   };
+}
+
+/** Throws `aborted` if one of `ids` is gone, or has failed at another time than the client has seen. */
+export function requireFailedAt(
+  { letters, unreachableNodes }: FoundDeadLetters,
+  ids: readonly DeadLetterId[],
+  time: string,
+): void {
+  const findIds = indexByIds(ids, (id) => id);
+  const shown = letters.filter((it) => Date.parse(formatTime(it.failed_at)) === Date.parse(time));
+  const unchanged = new Set(shown.flatMap(findIds));
+  const changed = ids.find((id) => !unchanged.has(id));
+  if (changed === undefined) return;
+  const change = letters.flatMap(findIds).includes(changed)
+    ? "was replayed meanwhile, and has failed again"
+    : unreachableNodes.size > 0
+    ? notFoundOn(unreachableNodes)
+    : "was replayed or discarded meanwhile";
+  const name = formatRecordId(changed.id, changed.checksum);
+  throw new ConveyorError("aborted", `dead letter ${name} ${change}`);
+}
+
+export function notFoundOn(unreachable: ReadonlySet<string>): string {
+  return `was not found; node ${[...unreachable].join(", ")} does not respond`;
 }
 
 function checkSingle({ id, checksum }: DeadLetterId, named: readonly DeadRecord__Output[]): void {

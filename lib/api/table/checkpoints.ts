@@ -3,7 +3,7 @@ import type { CheckpointInfo__Output } from "../../../proto/gen/conveyor_etl/che
 import { allow, EVERYONE, operateServices, READERS } from "../../base/auth/mod.ts";
 import { ConveyorError } from "../../base/mod.ts";
 import { count, next, offset, page, time } from "./fields.ts";
-import { formatTime } from "./format.ts";
+import { formatTime, toTimestamp } from "./format.ts";
 import { operation } from "./operation.ts";
 
 const CHECKPOINT_READERS = [...READERS, "source", "worker"] as const;
@@ -140,7 +140,7 @@ export function isUnderName(id: string, name: string): boolean {
 /** Throws `aborted` if the client has seen another offset. A partition without a commit has 0. */
 export function requireOffset(expected: string | undefined, offset: bigint = 0n): void {
   if (expected === undefined || BigInt(expected) === offset) return;
-  const remedy = "if it keeps rising, stop its reader or pause its pipeline first";
+  const remedy = "if it keeps rising, stop its reader or disable its pipeline first";
   throw new ConveyorError(
     "aborted",
     `offset ${expected} was expected, but it is ${offset} now; ${remedy}`,
@@ -149,11 +149,6 @@ export function requireOffset(expected: string | undefined, offset: bigint = 0n)
 
 export function checkpointNotFound(serviceId: string): ConveyorError {
   return new ConveyorError("not_found", `service ${JSON.stringify(serviceId)} has no checkpoint`);
-}
-
-function toTimestamp(time: string): { seconds: number; nanos: number } {
-  const ms = Date.parse(time);
-  return { seconds: Math.floor(ms / 1_000), nanos: ms % 1_000 * 1e6 };
 }
 
 function toCheckpoint(info: CheckpointInfo__Output): Checkpoint {

@@ -9,6 +9,11 @@ export function formatTime(time: Timestamp__Output | null | undefined): string {
   return date.toISOString().replace(".000Z", fraction === "" ? "Z" : `.${fraction}Z`);
 }
 
+export function toTimestamp(time: string): { seconds: number; nanos: number } {
+  const ms = Date.parse(time);
+  return { seconds: Math.floor(ms / 1_000), nanos: ms % 1_000 * 1e6 };
+}
+
 /** Returns "1 record" or "2 records". */
 export function formatCount(count: number | string, noun: string): string {
   return `${count} ${noun}${Number(count) === 1 ? "" : "s"}`;

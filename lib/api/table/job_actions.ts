@@ -2,7 +2,7 @@ import * as z from "zod";
 import { operate } from "../../base/auth/mod.ts";
 import type { CancelJobResponse__Output } from "../../../proto/gen/conveyor_etl/job/CancelJobResponse.ts";
 import { count, message, queryCount } from "./fields.ts";
-import { required } from "./format.ts";
+import { required, toTimestamp } from "./format.ts";
 import { JOB_SCHEMAS, toPeriodData } from "./job_schemas.ts";
 import { operation } from "./operation.ts";
 
@@ -66,10 +66,24 @@ export const JOB_ACTIONS = [
       job().extend({
         number: z.uint32().optional().describe("A later run is cancelled only within a backfill"),
         only_run: z.boolean().optional().describe("Fail if the job has a backfill by now"),
+        backfill: JOB_SCHEMAS.period().optional().describe(
+          "Fail if the job has another one by now",
+        ),
       }),
     output: () => result().extend({ number: count.nullable().describe("The cancelled run") }),
-    run: async ({ id: job_id, number, only_run = false }, call) => {
-      const response = await call({ job_id, only_run, ...number !== undefined && { number } });
+    run: async ({ id: job_id, number, only_run = false, backfill }, call) => {
+      const response = await call({
+        job_id,
+        only_run,
+        ...number !== undefined && { number },
+        ...backfill &&
+          {
+            expected_backfill: {
+              start: toTimestamp(backfill.start),
+              end: toTimestamp(backfill.end),
+            },
+          },
+      });
       return { job_id, message: describeCancel(job_id, response), number: response.number || null };
     },
     command: {

@@ -13,9 +13,16 @@ export const FLAG_OWNERS: ReadonlyMap<ActionFlag, string> = new Map([
 
 export function readActionFlag(flag: ActionFlag, invocation: Invocation): unknown {
   if (flag === "force") return invocation.force;
-  if (flag !== "stage" && flag !== "if-created") return readGuard(flag, invocation);
-  const value = invocation.flagValues.get(flag)?.at(-1);
-  if (flag === "stage" || value === undefined || !Number.isNaN(Date.parse(value))) return value;
+  if (flag === "stage") return invocation.flagValues.get(flag)?.at(-1);
+  return flag === "if-created" ? readTimeGuard(flag, invocation) : readGuard(flag, invocation);
+}
+
+export function readTimeGuard(
+  flag: "if-created" | "if-failed",
+  { flagValues }: Invocation,
+): string | undefined {
+  const value = flagValues.get(flag)?.at(-1);
+  if (value === undefined || !Number.isNaN(Date.parse(value))) return value;
   throw new UsageError(`--${flag}: must be a time in RFC 3339, got ${JSON.stringify(value)}`);
 }
 

@@ -156,6 +156,7 @@ const DECLARED_FLAGS = {
   },
   "if-backlog": { value: "COUNT", help: "Fail if more records wait" },
   "if-created": { value: "TIME", help: "Fail if the checkpoint was created at another time" },
+  "if-failed": { value: "TIME", help: "Do nothing if the dead letter has failed at another time" },
   "if-run": { value: "N", help: "Do nothing if the job has a later run" },
   "if-version": {
     value: "NAME=N",

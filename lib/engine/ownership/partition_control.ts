@@ -247,7 +247,7 @@ export class PartitionControl {
       throw new ConveyorError("unavailable", `${name} is committing its offset; try again`);
     }
     const message = `${name} has records that are not finished on node ${this.options.nodeId}; ` +
-      "wait for them, or delete the pipelines that they wait for";
+      "disable their pipelines with --drain, or delete them";
     throw new ConveyorError("failed_precondition", message);
   }
 }

@@ -61,7 +61,7 @@ Deno.test("a reset or a deletion fails if the client has seen something else", (
       const { code, details } = await grpc.callError(method, { ...reset, expected_offset: 5 });
       assert.deepEqual([code, details], [
         Code.ABORTED,
-        "offset 5 was expected, but it is 9 now; if it keeps rising, stop its reader or pause its pipeline first",
+        "offset 5 was expected, but it is 9 now; if it keeps rising, stop its reader or disable its pipeline first",
       ]);
       await grpc.call(method, { ...reset, expected_offset: 9 });
     }

@@ -1,8 +1,9 @@
 import { ConveyorError } from "../../../base/mod.ts";
-import { findBackfill } from "../../../model/job/mod.ts";
+import { findBackfill, type Period } from "../../../model/job/mod.ts";
 import { type Job, jobIdOf } from "../../../cluster/state/mod.ts";
 import { requestRun } from "../../../scheduler/core/mod.ts";
 import type { JobServiceDefinition } from "../../../../proto/gen/conveyor_etl/job/JobService.ts";
+import type { Period__Output } from "../../../../proto/gen/conveyor_etl/job/Period.ts";
 import type { Call } from "../rpc/call.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import { findReturn } from "../rpc/manifest_files.ts";
@@ -53,9 +54,14 @@ export function addJobActions(
     return { range: toWirePeriod(job, range), last_run: job.lastRunNumber };
   });
 
-  methods.unary(CancelJob, async ({ job_id: jobId, number: seenNumber, only_run }, call) => {
+  methods.unary(CancelJob, async (request, call) => {
+    const { job_id: jobId, number: seenNumber, only_run, expected_backfill: seen } = request;
     const before = await readJob(jobId, call);
-    const hadBackfill = findUnfinishedBackfill(before) !== undefined;
+    const backfill = findUnfinishedBackfill(before);
+    const hadBackfill = backfill !== undefined;
+    if (seen && backfill && !isRestOf(backfill, seen)) {
+      throw changedMeanwhile(before, "another backfill");
+    }
     if (only_run && hadBackfill) throw changedMeanwhile(before, "a backfill");
     // Without a number, the command could hit a run that the response does not name.
     const number = seenNumber ?? before.current?.number;
@@ -111,6 +117,11 @@ function checkExpectations(job: Job, expected: Expectations): void {
   }
   if (expected_last_run === job.lastRunNumber) return;
   throw changedMeanwhile(job, `run ${job.lastRunNumber}`);
+}
+
+/** Periods start and end at whole seconds. */
+function isRestOf({ start, end }: Period, seen: Period__Output): boolean {
+  return start >= Number(seen.start?.seconds) * 1_000 && end === Number(seen.end?.seconds) * 1_000;
 }
 
 function changedMeanwhile(job: Job, addition: string): ConveyorError {

@@ -88,6 +88,11 @@ Deno.test("a request that names what its client has seen is refused after a chan
     await grpc.call(BackfillJob, { job_id, ...range });
     const cancel = { job_id, number: 2 };
     assert.match(await failureOf(grpc.call(CancelJob, { ...cancel, only_run: true })), /backfill/);
+    const expected_backfill = { start: { seconds: 0 }, end: { seconds: 60 } };
+    assert.match(
+      await failureOf(grpc.call(CancelJob, { ...cancel, expected_backfill })),
+      /another backfill/,
+    );
     assert.deepEqual(
       await grpc.call(CancelJob, cancel),
       { number: 2, cancelling: true, had_backfill: true },

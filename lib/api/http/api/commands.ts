@@ -22,6 +22,7 @@ type DeadLetters = {
   readonly ids?: readonly string[] | undefined;
   readonly mark?: string | undefined;
   readonly force?: boolean | undefined;
+  readonly failed_at?: string | undefined;
 };
 
 export const COMMANDS = {
@@ -79,6 +80,16 @@ export const COMMANDS = {
   applyManifest: () => command("apply", "-f", "pipeline.yaml"),
   listDeadLetters: (letters: DeadLetters) => command("dead", "list", ...selection(letters)),
   replayDeadLetters: (letters: DeadLetters) => command("dead", "replay", ...selection(letters)),
+  /** The file has the line of `dead export`, with the corrected payload. */
+  replayCorrection: ({ pipeline_id, force }: DeadLetters) =>
+    command(
+      "dead",
+      "replay",
+      pipeline_id,
+      "--from",
+      "corrected.jsonl",
+      ...(force ? ["--force"] : []),
+    ),
   discardDeadLetters: (letters: DeadLetters) => command("dead", "discard", ...selection(letters)),
   getCluster: () => command("status"),
   listServices: () => command("get", "services"),
@@ -142,6 +153,7 @@ function selection(letters: DeadLetters): string[] {
     ...(mark === undefined ? ids : [mark]),
     ...flag("reason", reason),
     ...flag("where", where),
+    ...flag("if-failed", letters.failed_at),
     ...(force ? ["--force"] : []),
   ];
 }

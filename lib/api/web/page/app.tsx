@@ -109,7 +109,11 @@ function OpenAccessNotice(): JSX.Element | null {
 
 function DeadLetterCount(): JSX.Element | null {
   const count = useDeadLetterCount();
-  return count === 0 ? null : <Badge state="dead">{formatCount(count)}</Badge>;
+  const { nodes = [] } = useLive("GET /api/cluster", {}).data ?? {};
+  const isPartial = nodes.some(({ role, dead_letters }) =>
+    dead_letters === null && role !== "awaited"
+  );
+  return count === 0 ? null : <Badge state="dead">{formatCount(count)}{isPartial && "+"}</Badge>;
 }
 
 function ClusterBadge(): JSX.Element {

@@ -70,7 +70,7 @@ replay exits with 1 if records fail again. It needs --force for records that no 
       { name: "STAGE", isRequired: false },
       { name: "ID", isRequired: false, isRepeated: true },
     ],
-    flags: ["from", "where", "reason", "force", "committed", "output", "server"],
+    flags: ["from", "where", "reason", "force", "committed", "if-failed", "output", "server"],
     examples: [
       ["List the dead letters of a pipeline", "dead list orders"],
       ["Find those of one customer", "dead list orders --where record.json.customer==17"],

@@ -1,5 +1,10 @@
 // Original file: job.proto
 
+import type {
+  Period as _conveyor_etl_job_Period,
+  Period__Output as _conveyor_etl_job_Period__Output,
+} from "../../conveyor_etl/job/Period.ts";
+
 export interface CancelJobRequest {
   "job_id"?: string;
   /**
@@ -10,6 +15,10 @@ export interface CancelJobRequest {
    * Fails with ABORTED if the job has a backfill.
    */
   "only_run"?: boolean;
+  /**
+   * Fails with ABORTED if the job has a backfill that is not the rest of this one.
+   */
+  "expected_backfill"?: _conveyor_etl_job_Period | null;
   "_number"?: "number";
 }
 
@@ -23,5 +32,9 @@ export interface CancelJobRequest__Output {
    * Fails with ABORTED if the job has a backfill.
    */
   "only_run": boolean;
+  /**
+   * Fails with ABORTED if the job has a backfill that is not the rest of this one.
+   */
+  "expected_backfill": _conveyor_etl_job_Period__Output | null;
   "_number"?: "number";
 }

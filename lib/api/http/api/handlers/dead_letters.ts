@@ -18,10 +18,11 @@ import {
   type FoundDeadLetters,
   hasMark,
   ID_FORMAT,
-  indexByIds,
   NO_DISCARDS,
+  notFoundOn,
   parseDeadLetterId,
   pollReplay,
+  requireFailedAt,
   startReplay,
 } from "../../../operations/mod.ts";
 import type { DeadLetter, Output } from "../contract.ts";
@@ -163,31 +164,15 @@ async function discardMatching(
   return { discarded, search, ...toChange(input.tally ?? NO_DISCARDS, discarded, response) };
 }
 
-/** With `failed_at`, throws `aborted` if a dead letter is gone or has failed again. */
 async function findShown(
   grpc: ApiCaller,
   selection: Selection,
   ids: readonly string[],
 ): Promise<FoundDeadLetters["exact"]> {
   const wanted = { ...toFilter(selection), ids: ids.map(parseId) };
-  const { letters, unreachableNodes, exact } = await findDeadLetters(grpc, wanted);
-  const { failed_at: shownAt } = selection;
-  if (shownAt === undefined) return exact;
-  const findIndexes = indexByIds([...ids.keys()], (i) => wanted.ids[i]!);
-  const shown = letters.filter((it) => Date.parse(failedAtOf(it)) === Date.parse(shownAt));
-  const [unchanged, found] = [shown, letters].map((some) => new Set(some.flatMap(findIndexes)));
-  const index = ids.findIndex((_, i) => !unchanged?.has(i));
-  if (index < 0) return exact;
-  const change = found?.has(index)
-    ? "was replayed meanwhile, and has failed again"
-    : unreachableNodes.size > 0
-    ? notFoundOn(unreachableNodes)
-    : "was replayed or discarded meanwhile";
-  throw new ConveyorError("aborted", `dead letter ${ids[index]} ${change}`);
-}
-
-function notFoundOn(unreachable: ReadonlySet<string>): string {
-  return `was not found; node ${[...unreachable].join(", ")} does not respond`;
+  const found = await findDeadLetters(grpc, wanted);
+  if (selection.failed_at !== undefined) requireFailedAt(found, wanted.ids, selection.failed_at);
+  return found.exact;
 }
 
 function toFilter(

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Cluster } from "../../../http/api/contract.ts";
 import { interruption, useLive } from "../api/live.ts";
-import { question } from "../state/actions.ts";
+import { question, reports } from "../state/actions.ts";
 import { bulk } from "../state/bulk.ts";
 import { stoppedAt } from "../state/clock.ts";
 import { hasDrafts } from "../state/drafts.ts";
@@ -58,8 +58,10 @@ function OtherNode({ cluster }: Props): JSX.Element | null {
   const respondingId = useResponding();
   const pages = pagesOfOtherNodes(cluster.node_id);
   const next = pages.find(({ id }) => id === respondingId);
-  // It would be lost with the page.
-  const hasWork = hasDrafts.value || question.value !== undefined || bulk.value !== undefined;
+  // A draft, or the notice of a request without an answer, would be lost with the page.
+  const isAsking = question.value !== undefined || bulk.value !== undefined ||
+    reports.value.some(({ stays }) => stays);
+  const hasWork = hasDrafts.value || isAsking;
   useEffect(() => {
     if (next !== undefined && !hasWork) location.replace(next.href);
   }, [next?.href, hasWork]);
@@ -67,8 +69,9 @@ function OtherNode({ cluster }: Props): JSX.Element | null {
   if (offered === undefined) return null;
   return (
     <>
-      {hasWork && "What you have typed is only on this page: copy it before you leave. "}
-      {next === undefined && "The page moves to the first node that responds. "}
+      {hasDrafts.value && "What you have typed is only on this page: copy it before you leave. "}
+      {isAsking && "A request that was sent to it can still take effect. "}
+      {next === undefined && !hasWork && "The page moves to the first node that responds. "}
       <a href={offered.href}>Continue on node {offered.id}</a>
     </>
   );

@@ -54,6 +54,7 @@ export function cancel({ job_id: id, last_run: run, backfill }: Job): Action {
         id,
         number: run?.number ?? 0,
         only_run: backfill === null,
+        backfill: backfill ?? undefined,
       }).then(messageOf),
   };
 }

@@ -7,8 +7,10 @@ import {
   findDeadLetters,
   formatDeadLetterIds,
   NO_DISCARDS,
+  requireFailedAt,
 } from "../../../../api/operations/mod.ts";
 import { CLI_LIMITS } from "../../../../base/mod.ts";
+import { readTimeGuard } from "../../action_flags.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { batchCorrections } from "../../dead_letters/batch_corrections.ts";
@@ -74,13 +76,18 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   if (mark && (!isChange || selection.ids.length > 0 || invocation.from !== undefined)) {
     throw new UsageError("MARK: is for dead replay and dead discard, without an ID or --from");
   }
+  const failedAt = readTimeGuard("if-failed", invocation);
+  if (failedAt !== undefined && selection.ids.length === 0) {
+    throw new UsageError("--if-failed: needs an ID");
+  }
   const search = (where ?? mark) === undefined ? undefined : new Search(where ?? "", io);
   try {
-    const code = await withClient(
-      invocation.servers,
-      io,
-      (client) => action(client, { ...selection, search }, invocation, io),
-    );
+    const code = await withClient(invocation.servers, io, async (client) => {
+      if (failedAt !== undefined) {
+        requireFailedAt(await findDeadLetters(client, selection), selection.ids, failedAt);
+      }
+      return await action(client, { ...selection, search }, invocation, io);
+    });
     return isChange && search?.hasFailedForAll ? EXIT.failure : code;
   } finally {
     search?.printWarnings();

@@ -58,7 +58,7 @@ Deno.test("offsets reset checks the expected offset, also for a node that does n
     const { code, err } = await reset("--partition=0", "--if-offset=5");
     assert.deepEqual([code, err], [
       1,
-      "offset 5 was expected, but it is 9 now; if it keeps rising, stop its reader or pause its pipeline first\n",
+      "offset 5 was expected, but it is 9 now; if it keeps rising, stop its reader or disable its pipeline first\n",
     ]);
     assert.equal((await reset("--if-offset=9")).err, "--if-offset: requires --partition\n");
     assert.deepEqual(server.offsets.get("shop"), { 0: "9" });

@@ -4,6 +4,7 @@ import { Badge, Notice } from "../../components/basics.tsx";
 import type { Finding } from "../../editor/contract.ts";
 import { plural } from "../../format.ts";
 import { query } from "../../state/address.ts";
+import { hasDrafts } from "../../state/drafts.ts";
 import { canChange } from "../../state/session.ts";
 import { FIRST_MANIFEST } from "../pipelines/first.tsx";
 import { ChangesPanel } from "./changes.tsx";
@@ -106,7 +107,7 @@ function Panels({ id, edit, setEdit, dropDraft }: Props): JSX.Element {
                 <Badge state="paused">{plural(warnings.length, "warning")}</Badge>
               )}
             </span>
-            <OpenFile onOpen={setText} />
+            <OpenFile isEdited={hasDrafts.value} onOpen={setText} />
           </header>
           <div class="body">
             <ManifestEditor
@@ -151,7 +152,9 @@ function Panels({ id, edit, setEdit, dropDraft }: Props): JSX.Element {
   );
 }
 
-function OpenFile({ onOpen }: { readonly onOpen: (text: string) => void }): JSX.Element {
+type OpenFileProps = { readonly isEdited: boolean; readonly onOpen: (text: string) => void };
+
+function OpenFile({ isEdited, onOpen }: OpenFileProps): JSX.Element {
   return (
     <label class="btn push file">
       Open file
@@ -160,7 +163,8 @@ function OpenFile({ onOpen }: { readonly onOpen: (text: string) => void }): JSX.
         accept=".yaml,.yml,.json"
         onChange={async ({ currentTarget }) => {
           const [file] = currentTarget.files ?? [];
-          if (file !== undefined) onOpen(await file.text());
+          const question = `Replace the text that you have typed with ${file?.name}?`;
+          if (file !== undefined && (!isEdited || confirm(question))) onOpen(await file.text());
           currentTarget.value = "";
         }}
       />

@@ -92,7 +92,9 @@ function toAction(
 ): Action {
   const { kind, request } = change;
   const selection = { ...request, mark: request.after, ids: letter && [letter.id] };
-  const command = COMMANDS[`${kind}DeadLetters`](selection);
+  const command = request.corrected === undefined
+    ? COMMANDS[`${kind}DeadLetters`](selection)
+    : COMMANDS.replayCorrection(request);
   const run = async (): Promise<string> => {
     try {
       await startChange(change, command);

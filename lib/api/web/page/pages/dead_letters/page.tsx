@@ -4,6 +4,7 @@ import type { DeadLetter, DeadLetterReason } from "../../../../http/api/contract
 import { useLive } from "../../api/live.ts";
 import { Notice, Time } from "../../components/basics.tsx";
 import { Bones, type Column, List } from "../../components/list.tsx";
+import { textOf } from "../../components/payload.tsx";
 import { formatCount, formatUnreachable, plural } from "../../format.ts";
 import { go, query, setQuery } from "../../state/address.ts";
 import { finishedCount } from "../../state/bulk.ts";
@@ -14,6 +15,9 @@ import { BulkProgress } from "./progress.tsx";
 import { choicesOf, countOf, hasUnread, isAt, linkTo, select, selection } from "./selection.ts";
 import { useLetters } from "./use_letters.ts";
 import { useSearch } from "./use_search.ts";
+
+/** Pushed records can have the same place and error, so the list shows the start of the payload. */
+const PREVIEW_CHARS = 60;
 
 /** As in the styles: a narrower screen shows either the list or one dead letter. */
 const WIDE = "(min-width: 1000px)";
@@ -175,6 +179,11 @@ const COLUMNS: readonly Column<DeadLetter>[] = [
           <Place record={letter.record} />
         </a>
         <small class="clamp">{letter.stage_id && `${letter.stage_id}: `}{letter.error}</small>
+        {canChange.value && (
+          <small class="clamp">
+            <code>{textOf(letter.record.payload).slice(0, PREVIEW_CHARS)}</code>
+          </small>
+        )}
       </>
     ),
   },

@@ -37,7 +37,7 @@ function resetAction(row: Committed): Action {
   return {
     title: `Reset the offset of ${nameOf(row)}?`,
     text: `The ${subject} continues after the record with this offset. With a lower one, records ` +
-      "are delivered again; with a higher one, those between are skipped. The offset must not change meanwhile, so first stop its reader or pause its pipeline.",
+      "are delivered again; with a higher one, those between are skipped. The offset must not change meanwhile, so first stop its reader or disable its pipeline.",
     fields: [{ label: `Offset, now ${from}`, value: from, pattern: "\\d{1,20}" }],
     button: "Reset offset",
     isRisk: true,
