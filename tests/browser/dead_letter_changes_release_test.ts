@@ -122,6 +122,37 @@ const CASES: Readonly<Record<string, Case>> = {
     await press(page, "Drop the correction…");
   },
 
+  async "the command of one dead letter spares it after a new failure"(page, pipeline, { node }) {
+    await pipeline.apply();
+    await pipeline.fail(orders(1, 1), 1);
+    await page.goto(pipeline.url);
+    await press(page, "Discard…");
+    const [, ...args] = (await page.getByRole("dialog").locator("code").innerText()).split(" ");
+    await runProgram(["dead", "replay", pipeline.name, "--server", node.address]);
+    await pipeline.fail([], 1);
+    const { stderr } = await runProgram([...args, "--server", node.address]);
+    assert.match(stderr, /was replayed meanwhile, and has failed again/);
+    assert.deepEqual(await pipeline.deadIds(), [1]);
+  },
+
+  async "the late answer to a closed question is reported"(page, pipeline) {
+    await pipeline.apply();
+    await pipeline.fail(orders(1, 3), 3);
+    await page.goto(pipeline.url);
+    const released = Promise.withResolvers<void>();
+    await page.route("**/api/dead-letters/discard*", async (route) => {
+      await released.promise;
+      await route.continue();
+    }, { times: 1 });
+    await press(page, "Discard 3…");
+    await press(page, "Discard 3 records");
+    await page.keyboard.press("Escape");
+    await pipeline.fail(orders(4, 2), 5);
+    released.resolve();
+    await page.getByText("3 records discarded").waitFor();
+    assert.deepEqual(await pipeline.deadIds(), [4, 5]);
+  },
+
   async "a replay into a sink with a key asks first"(page, pipeline, { dir }) {
     const path = `${dir}/keyed.db`;
     {

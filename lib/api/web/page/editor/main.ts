@@ -22,10 +22,11 @@ const SHADES = HighlightStyle.define([
   { tag: tags.comment, opacity: 0.62 },
 ]);
 
+/** Chromium would also keep a background color or a text decoration. */
 const underline = (color: string) => ({
-  backgroundImage: "none",
-  backgroundColor: `var(--${color}-soft)`,
-  textDecoration: `underline wavy var(--${color})`,
+  backgroundImage: `linear-gradient(var(--${color}-soft), var(--${color}-soft))`,
+  backgroundRepeat: "repeat",
+  boxShadow: `inset 0 -2px var(--${color})`,
 });
 
 /** A marker of the library is an image, which the content security policy refuses. */
