@@ -12,7 +12,6 @@ type Row = readonly [name: string, value: string, byDefault: string, description
 
 type Group = { readonly title: string; readonly rows: readonly Row[] };
 
-const SQL = ["postgres", "mysql", "sqlite"];
 const LOGIN = ["`username`", "`password`", "`tls`"];
 
 const LOGINS: Group = {
@@ -20,15 +19,12 @@ const LOGINS: Group = {
   rows: repeatedRows(STEPS).filter(([name]) => LOGIN.includes(name)),
 };
 
-/** The groups of each step, beside `LOGINS`. */
+/** The groups of each step, beside `LOGINS`. Its typical options select the steps of a group. */
 const GROUPS: readonly (Group & { readonly steps: readonly StepKind[] })[] = [
-  groupOf("Reading files", [
-    ...stepsOf("source", ["file", "s3", "download", "http", "poll"]),
-    ...stepsOf("transform", ["lookup"]),
-  ]),
-  groupOf("Writing files", stepsOf("sink", ["file", "s3", "http", "stdout"])),
-  groupOf("SQL sources", stepsOf("source", SQL)),
-  groupOf("SQL sinks", stepsOf("sink", SQL)),
+  groupOf("Reading files", [...stepsWith("source", "header"), ...stepsWith("transform", "header")]),
+  groupOf("Writing files", stepsWith("sink", "quoteEmpty")),
+  groupOf("SQL sources", stepsWith("source", "cursor", "tables")),
+  groupOf("SQL sinks", stepsWith("sink", "keepRow")),
 ];
 
 export function sharedPage(): string {
@@ -45,7 +41,9 @@ export function optionsOf(step: StepKind): string[] {
     rows: group.rows,
   }));
   if (step.role === "sink") {
-    const rows = stepsOf("source", [step.name]).flatMap(rowsOf).filter(isOptional);
+    const rows = STEPS.filter(({ role, name }) => role === "source" && name === step.name).flatMap(
+      rowsOf,
+    ).filter(isOptional);
     places.push({ link: "As in the [source](#source)", rows });
   }
   const byPlace = Map.groupBy(
@@ -63,8 +61,11 @@ export function optionsOf(step: StepKind): string[] {
   ];
 }
 
-function stepsOf(role: StepKind["role"], names: readonly string[]): StepKind[] {
-  return STEPS.filter((step) => step.role === role && names.includes(step.name));
+function stepsWith(role: StepKind["role"], ...options: readonly string[]): StepKind[] {
+  return STEPS.filter((step) => {
+    const { properties = {} } = annotatedSchema(step);
+    return step.role === role && options.every((name) => name in properties);
+  });
 }
 
 function groupOf(title: string, steps: readonly StepKind[]) {
