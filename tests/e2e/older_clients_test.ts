@@ -111,7 +111,7 @@ test("the operator creates its pipeline again after a restart, and deletes it", 
 
   await node.call(admin.DisablePipeline, { pipeline_id, drain: true });
   const deleted = await node.call(admin.DeletePipeline, { pipeline_id, force: false });
-  assert.deepEqual(deleted, { success: true, error: "" });
+  assert.deepEqual(deleted, { success: true, error: "", pending_records: "0" });
   assert.equal((await node.call(admin.GetPipeline, { pipeline_id })).found, false);
 });
 

@@ -44,7 +44,7 @@ Deno.test("deleting a pipeline deletes the offsets of its built-in sources, and 
       });
 
       const deleted = await node.call(DeletePipeline, { pipeline_id, force: true });
-      assert.deepEqual(deleted, { success: true, error: "" });
+      assert.deepEqual([deleted.success, deleted.error], [true, ""]);
       await checkOffsets("p/lines", {});
       await apply();
       await retry("the file is read again", () => checkOutput("1\n2\n0\n1\n2\n3\n"));

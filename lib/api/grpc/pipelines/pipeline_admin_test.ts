@@ -153,6 +153,7 @@ Deno.test("pipelines are enabled and disabled, and listed by id", () =>
       success: true,
       pending_records: "0",
       error: "",
+      paused: false,
     });
     assert.deepEqual(await ids(false), []);
     for (const method of [EnablePipeline, DisablePipeline]) {
@@ -185,10 +186,15 @@ Deno.test("an enabled pipeline is deleted only with force", () =>
     assert.deepEqual(await grpc.call(DeletePipeline, { pipeline_id }), {
       success: false,
       error: 'pipeline "orders" is enabled; disable it first, or use force',
+      pending_records: "0",
     });
     assert.equal((await grpc.call(GetPipeline, { pipeline_id })).found, true);
     const force = { pipeline_id, force: true, expected_version: 2 };
-    assert.deepEqual(await grpc.call(DeletePipeline, force), { success: true, error: "" });
+    assert.deepEqual(await grpc.call(DeletePipeline, force), {
+      success: true,
+      error: "",
+      pending_records: "0",
+    });
     assert.equal((await grpc.call(GetPipeline, { pipeline_id })).found, false);
     assert.equal((await grpc.callError(DeletePipeline, { pipeline_id })).code, Code.NOT_FOUND);
   }));
@@ -272,10 +278,12 @@ Deno.test("status and pending records come from the record delivery", () => {
       success: true,
       pending_records: "5",
       error: "nodes 2, 3 did not answer: pending_records does not include their records",
+      paused: false,
     });
     assert.deepEqual(await grpc.call(DeletePipeline, { pipeline_id }), {
       success: false,
       error: 'pipeline "orders" has 5 pending records; disable it with drain first, or use force',
+      pending_records: "0",
     });
     assert.equal((await grpc.call(DeletePipeline, { pipeline_id, force: true })).success, true);
   }, { progress });
@@ -293,7 +301,7 @@ Deno.test("a pause survives updates, and only resuming ends it", () =>
     await create(grpc, config);
     assert.deepEqual(await status(), ["1", []]);
     const paused = await grpc.call(PausePipeline, { pipeline_id, stage_id: "mask" });
-    assert.deepEqual(paused, { success: true, error: "" });
+    assert.deepEqual(paused, { success: true, error: "", unchanged: false });
     assert.deepEqual(await status(), ["1", ["mask"]]);
     await grpc.call(UpdatePipeline, { pipeline_id, config: { ...config, description: "new" } });
     assert.deepEqual(await status(), ["2", ["mask"]]);
@@ -304,7 +312,11 @@ Deno.test("a pause survives updates, and only resuming ends it", () =>
     assert.equal((await grpc.call(ResumePipeline, { pipeline_id })).success, true);
     assert.deepEqual(await status(), ["2", []]);
     // Resuming again is no error.
-    assert.equal((await grpc.call(ResumePipeline, { pipeline_id })).success, true);
+    assert.deepEqual(await grpc.call(ResumePipeline, { pipeline_id }), {
+      success: true,
+      error: "",
+      unchanged: true,
+    });
   }));
 
 Deno.test("an unknown pipeline or stage cannot be paused", () =>
