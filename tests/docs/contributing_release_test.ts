@@ -70,7 +70,8 @@ Deno.test("the transforms, the source and the sink of CONTRIBUTING.md compile an
   assert.match(first.stderr, /the webhook has refused the record/);
   const second = await runWith("one, two, bad, three");
   assert.deepEqual(received, ["one", "two", "three"].map(stamped), second.stderr);
-  assert.equal(second.code, 0, second.stderr);
+  // The dead letter of the first run still waits.
+  assert.equal(second.code, 3, second.stderr);
 });
 
 Deno.test("a step that does not match its capabilities does not compile", async () => {

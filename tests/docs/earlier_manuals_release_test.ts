@@ -32,6 +32,8 @@ const CHANGED_LINES: readonly (readonly [RegExp, string])[] = [
   [/^NODE .* MATCH INDEX.*|^\d .* leader +yes .*\d$/, "$&…"],
   [/^warning: dead letters of earlier runs wait.*/, "state/rejects.jsonl has 1 dead letter of…"],
   [/^sales: unchanged$/, "sales: no new rows"],
+  // The responses of actions have a new field.
+  [/^\{"pipeline_id":"orders"\}$/, '{"pipeline_id":"orders","message":"pipeline orders paused"}'],
   // The one change of data: `round(x, 2)` gives two digits after the point, which is the same number.
   [/(?<="gross":|gross: expected |gross: expected \d+, got )\d+(?=[},]|$)/g, "$&.00"],
 ];
