@@ -12,6 +12,8 @@ export const POSTGRES_LIMITS = {
   lockedTables: 500,
   /** Time that `postgres_changes` waits for a slot that is in use, before it says so. */
   slotWaitMs: 3_000,
+  /** Times that `postgres_changes` creates a slot while other tables are being created or rewritten. */
+  slotTries: 7,
   /** Time after which either side ends a replication connection on which the node reads nothing. */
   senderMs: 20_000,
   /** Time without a message on a replication connection. The server is silent while it decodes. */

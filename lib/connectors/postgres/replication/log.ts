@@ -11,6 +11,7 @@ import { Link } from "./link.ts";
 import { PostgresDatabase } from "./logged_database.ts";
 import { compare } from "./marks.ts";
 import { dropSlotStatement, type Names, startAgain } from "./names.ts";
+import { createSlot } from "./new_slot.ts";
 import { decodePosition, parseLsn, type Position, POSITION_FORMAT } from "./position.ts";
 import { changePublication, planPublication, protectWriters } from "./publication.ts";
 import { PublishedTables, type ReaderOptions } from "./published_tables.ts";
@@ -18,7 +19,6 @@ import {
   allowFailover,
   checkServer,
   checkSlot,
-  createSlot,
   readFlushedLsn,
   readFreeSlot,
   readServer,
@@ -94,10 +94,10 @@ export class PostgresLog implements ChangeLog<Table, Position> {
   }
 
   async start(readCatalog: () => Promise<void>): ReturnType<ChangeLog<Table, Position>["start"]> {
-    const { query, names, run: { context, signal } } = this.ports;
+    const { query, names, run } = this.ports;
     await readCatalog();
     const statement = planPublication(this.tables.catalog, names);
-    let slot = await readFreeSlot(query, names, context, signal);
+    let slot = await readFreeSlot(query, names, run.context, run.signal);
     if (slot?.fits && names.ownsSlot) {
       await query(dropSlotStatement(names));
       slot = undefined;
@@ -109,9 +109,9 @@ export class PostgresLog implements ChangeLog<Table, Position> {
     if (confirmedLsn !== undefined) return { place: startAt(confirmedLsn), snapshot: undefined };
     using cleanUp = new DisposableStack();
     const link = cleanUp.use(await this.#connect());
-    const place = startAt(await createSlot(link, names, this.#server));
+    const lsn = await createSlot(link, names, this.#server, this.tables.catalog.tables, run);
     cleanUp.move();
-    return { place, snapshot: new PostgresScanner(link) };
+    return { place: startAt(lsn), snapshot: new PostgresScanner(link) };
   }
 
   async checkPosition(): Promise<void> {

@@ -1,7 +1,6 @@
 /** The replication slot of a source, and the server that has it. */
 import { sleep } from "../../../base/wait.ts";
 import type { Query } from "../connection/database.ts";
-import { messageOf, sqlState } from "../connection/errors.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import type { Link } from "./link.ts";
 import { dropSlotStatement, type Names, startAgain } from "./names.ts";
@@ -136,7 +135,7 @@ export function warnOfStandbyNames({ standbyNames }: Slot, { status }: StepConte
   });
 }
 
-function hasFailover({ version }: Server): boolean {
+export function hasFailover({ version }: Server): boolean {
   return version >= 170_000;
 }
 
@@ -150,29 +149,4 @@ export async function allowFailover(
   const slot = hasFailover(server) ? await readSlot(query, names) : undefined;
   if (!slot?.fits || slot.isFailover || slot.isLost || slot.pid !== null) return;
   await link.query(`ALTER_REPLICATION_SLOT "${names.slot}" (FAILOVER true)`);
-}
-
-/** Leaves `link` in a transaction that sees the database as of the returned LSN. */
-export async function createSlot(link: Link, { slot }: Names, server: Server): Promise<bigint> {
-  await link.query("begin read only isolation level repeatable read");
-  try {
-    const [created] = await link.query<{ readonly consistent_point: string }>(
-      `CREATE_REPLICATION_SLOT "${slot}" LOGICAL pgoutput ${
-        hasFailover(server) ? "(SNAPSHOT 'use', FAILOVER true)" : "USE_SNAPSHOT"
-      }`,
-      {
-        waitsFor: "open transactions in PostgreSQL, which hold up a new slot; see pg_stat_activity",
-        limitMs: POSTGRES_LIMITS.readMs,
-      },
-    );
-    return parseLsn(created?.consistent_point ?? "");
-  } catch (error) {
-    if (sqlState(error) !== "53400" && !/max_replication_slots/.test(messageOf(error))) throw error;
-    throw new StepUnavailableError(
-      `cannot create slot ${slot}: ${
-        messageOf(error)
-      }; drop one of pg_replication_slots, or raise ` +
-        "max_replication_slots and restart PostgreSQL",
-    );
-  }
 }

@@ -10,7 +10,7 @@ import { POSTGRES_LIMITS } from "../limits.ts";
 import { Decoder, type DecoderPorts } from "./decoder.ts";
 import type { Link } from "./link.ts";
 import { createLookups } from "./lookups.ts";
-import { dropSlotStatement, startAgain } from "./names.ts";
+import { dropSlotStatement, type Names, startAgain } from "./names.ts";
 import { formatLsn, parseLsn, type Position } from "./position.ts";
 import { readFlushedLsn, readSlot } from "./slot.ts";
 import { checkEncoding, isEncodingError } from "./snapshot.ts";
@@ -104,12 +104,10 @@ export class ReplicationStream implements LogStream<Table, Position> {
 
   #explain(error: unknown): unknown {
     const { names } = this.ports;
-    if (sqlState(error) !== "42704" || !/publication/.test(messageOf(error))) return error;
+    const problem = problemOfSlot(error, names);
+    if (problem === undefined) return error;
     const drop = names.ownsSlot ? "" : `run \`${dropSlotStatement(names)}\`, `;
-    return new PermanentError(
-      `slot ${names.slot} has changes from a time without publication ${names.publication}; ` +
-        `${drop}${startAgain(names)}`,
-    );
+    return new PermanentError(`${problem}; ${drop}${startAgain(names)}`);
   }
 
   /** The server cannot send a change, also after its row was corrected. So the rest of the log is a gap. */
@@ -125,4 +123,14 @@ export class ReplicationStream implements LogStream<Table, Position> {
       { type: "commit", place: { lsn, within: undefined, witness: { lsn, micros: 0n } } },
     ];
   }
+}
+
+/** For the errors that only a new slot ends. */
+function problemOfSlot(error: unknown, { slot, publication }: Names): string | undefined {
+  const message = messageOf(error);
+  if (sqlState(error) === "42704" && /publication/.test(message)) {
+    return `slot ${slot} has changes from a time without publication ${publication}`;
+  }
+  if (!/could not map filen|invalid internal value for enum/.test(message)) return undefined;
+  return `PostgreSQL cannot decode slot ${slot} (${message}), as when a slot was created during a migration`;
 }
