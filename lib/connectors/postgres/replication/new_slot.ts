@@ -23,8 +23,10 @@ type Risks = {
   readonly mayFail: boolean;
 };
 
-/** Between two tries, since a migration has many statements. */
+/** The pause between two tries grows, since a migration has many statements. */
 const BACKOFF = { initial: 100, max: 3_200 };
+const STILL_MIGRATING = "migrations keep changing the columns or the publication of the tables; " +
+  "a new slot needs a moment without one";
 const NEXT_XID = "select pg_snapshot_xmax(pg_current_snapshot())::xid::text as xid";
 
 /** Leaves `link` in a transaction that sees the database as of the returned LSN. */
@@ -35,6 +37,9 @@ export async function createSlot(
   tables: readonly Table[],
   { context, signal }: Run,
 ): Promise<bigint> {
+  const wait = { kind: "wait", key: Symbol() } as const;
+  using cleanUp = new DisposableStack();
+  cleanUp.defer(() => context.status.report({ ...wait, text: undefined }));
   for (let tries = 1;; tries++) {
     const [{ xid }] = await link.query(NEXT_XID) as [{ readonly xid: string }];
     const lsn = await createOnce(link, names, server);
@@ -42,6 +47,7 @@ export async function createSlot(
     // Some databases create tables all the time.
     const isLastTry = tries >= POSTGRES_LIMITS.slotTries;
     if (!risks.mayBeWrong && (!risks.mayFail || isLastTry)) return lsn;
+    if (isLastTry) context.status.report({ ...wait, text: STILL_MIGRATING });
     await link.query("rollback");
     await link.query(`DROP_REPLICATION_SLOT "${names.slot}"`);
     await sleep(context.timers, backoffPause(BACKOFF, tries), signal);

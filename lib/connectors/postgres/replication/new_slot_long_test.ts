@@ -34,6 +34,29 @@ async function interrupt(sql: postgres.Sql, create: () => void, migration: strin
   await second.end();
 }
 
+/** Starts `source`, and commits a migration during each of its tries. Fails unless `isOver` becomes true. */
+async function migrateUntil(
+  sql: postgres.Sql,
+  source: TestChanges,
+  migration: (i: number) => string,
+  isOver: () => boolean,
+) {
+  let open = await begin(sql);
+  source.start();
+  try {
+    for (let i = 0; !isOver(); i++) {
+      assert.ok(i < 40, "the source keeps trying");
+      await open.untilAwaited(isOver);
+      await sql.unsafe(migration(i));
+      const next = await begin(sql);
+      await open.end();
+      open = next;
+    }
+  } finally {
+    await open.end();
+  }
+}
+
 Deno.test("postgres_changes starts during a migration", async (t) => {
   const settings = ["wal_level = logical", "autovacuum = off"];
   await using server = await TestPostgres.start("server", { settings });
@@ -71,19 +94,19 @@ Deno.test("postgres_changes starts during a migration", async (t) => {
   await t.step("also if every try meets a new table", async () => {
     await reset();
     await using source = new TestChanges("p", { url: server.url, tables: ["t"] });
-    const hasStarted = () => source.records.length > 0;
-    let open = await begin(sql);
-    source.start();
-    for (let i = 0; i < 100 && !hasStarted(); i++) {
-      await open.untilAwaited(hasStarted);
-      await sql.unsafe(`create table other_${i} ()`);
-      const next = await begin(sql);
-      await open.end();
-      open = next;
-    }
-    const lines = source.lines;
-    await open.end();
-    assert.match(lines.join(), /^read t /);
+    const migration = (i: number) => `create table other_${i} ()`;
+    await migrateUntil(sql, source, migration, () => source.records.length > 0);
+    assert.match(source.lines.join(), /^read t /);
+  });
+
+  await t.step("but waits, and says so, while its columns keep changing", async () => {
+    await reset();
+    await using source = new TestChanges("p", { url: server.url, tables: ["t"] });
+    const isWaiting = () => /migrations keep changing/.test(source.status.wait?.reason ?? "");
+    await migrateUntil(sql, source, (i) => `alter table t alter n set default ${i}`, isWaiting);
+    assert.deepEqual(source.lines, []);
+    assert.match((await source.waitFor(1)).join(), /^read t /);
+    assert.equal(isWaiting(), false);
   });
 
   await t.step("and names the remedy for a slot that was created so by hand", async () => {

@@ -125,7 +125,7 @@ export class ReplicationStream implements LogStream<Table, Position> {
   }
 }
 
-/** For the errors that only a new slot ends. */
+/** Describes an error that only a new slot ends; undefined for any other. */
 function problemOfSlot(error: unknown, { slot, publication }: Names): string | undefined {
   const message = messageOf(error);
   if (sqlState(error) === "42704" && /publication/.test(message)) {
