@@ -86,7 +86,7 @@ function awaitsEarlier(checks: readonly ApplyResult[], index: number): boolean {
   return checks.slice(0, index).some(({ id, action }) => id === owner && action === "updated");
 }
 
-/** One line, such as `pipeline orders updated`. */
+/** Describes the result of a manifest in one line, such as `pipeline orders updated`. */
 export function formatResult({ kind, id, action, error }: ApplyResult, isDryRun: boolean): string {
   switch (action) {
     case "failed":

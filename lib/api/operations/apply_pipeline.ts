@@ -18,7 +18,7 @@ export type AppliedPipeline = {
   readonly action: "created" | "updated" | "unchanged";
   /** The version that was replaced; "0" if the pipeline is new. */
   readonly version: string;
-  /** That version as `tagOf` names it. */
+  /** The replaced version with a digest of its config; see `tagOf`. */
   readonly tag: string;
   /** The changes to the stored pipeline, one per line, in the words of the manifest. */
   readonly edits: readonly string[];

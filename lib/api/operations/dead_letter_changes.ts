@@ -5,6 +5,7 @@ import type { PipelineStatus__Output } from "../../../proto/gen/conveyor_etl/rou
 import { CLI_LIMITS, ConveyorError } from "../../base/mod.ts";
 import type { GrpcCaller } from "../grpc/mod.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
+import { formatCount } from "../table/mod.ts";
 import { findJob, ignoreNotFound } from "./find_job.ts";
 
 /** Sums up the parts of a replay or discard. A client of the HTTP API passes it from one request to the next. */
@@ -39,7 +40,7 @@ export const NO_DISCARDS: ChangeTally = {
 type ReplayStart = {
   readonly tally: ChangeTally;
   readonly job: JobStatus__Output | undefined;
-  /** Of the pipeline or job. */
+  /** The dead letters that the pipeline or job has before the replay. */
   readonly deadLetterCount: number;
 };
 
@@ -88,7 +89,7 @@ export async function pollReplay(
 ): Promise<ChangeTally> {
   if (tally.count === 0) return { ...tally, state: "replayed" };
   const unknown = (cause: string): ConveyorError =>
-    new ConveyorError("failed_precondition", `${formatCount(tally)}, outcome unknown: ${cause}`);
+    new ConveyorError("failed_precondition", `${formatTally(tally)}, outcome unknown: ${cause}`);
   const status = (await readPipeline(caller, pipelineId))?.status;
   if (!status) throw unknown(`pipeline ${JSON.stringify(pipelineId)} was deleted`);
   const { ledger } = status;
@@ -122,8 +123,8 @@ export function describeChange(
 ): { readonly result: string; readonly waiting: string; readonly absent: string } {
   const { failed, waiting, blocked_by: cause, unreachable_nodes: nodes } = tally;
   return {
-    result: formatCount(tally) + (failed > 0 ? `, ${failed} failed again` : ""),
-    waiting: cause && `${formatRecords(waiting)} waiting for ${cause}`,
+    result: formatTally(tally) + (failed > 0 ? `, ${failed} failed again` : ""),
+    waiting: cause && `${formatCount(waiting, "record")} waiting for ${cause}`,
     absent: nodes.length === 0 ? "" : `node ${nodes.join(", ")} does not respond; its dead ` +
       'letters are left out until it is back, or removed with "cluster remove"',
   };
@@ -135,14 +136,12 @@ export function findBlockage({ stage_statuses }: PipelineStatus__Output): string
   return blocked === undefined ? "" : `${blocked[0]}: ${blocked[1].blocked_by}`;
 }
 
-function formatCount({ state, count }: ChangeTally): string {
+function formatTally({ state, count }: ChangeTally): string {
   return state === "requested"
-    ? `replay of ${formatRecords(count)} requested; a dead letter is listed until its run has ended`
-    : `${formatRecords(count)} ${state}`;
-}
-
-function formatRecords(count: number): string {
-  return `${count} ${count === 1 ? "record" : "records"}`;
+    ? `replay of ${
+      formatCount(count, "record")
+    } requested; a dead letter is listed until its run has ended`
+    : `${formatCount(count, "record")} ${state}`;
 }
 
 function readPipeline(

@@ -48,7 +48,7 @@ export async function resetOffsets(
   });
 }
 
-/** One line, such as `partition 0 of source "shop" reset from 9 to 5`. */
+/** Describes a reset in one line, such as `partition 0 of source "shop" reset from 9 to 5`. */
 export function formatReset(request: ResetRequest, reset: OffsetReset | FailedReset): string {
   const subject = `partition ${reset.partition} of ${nameOf(request)}`;
   return "error" in reset

@@ -6,7 +6,7 @@ const VALUES =
 const NAMES =
   /(\brecord(?:\.\??\w+|\[\??(?:"[^"]*"|'[^']*')\])+|\b(?:field|column|property|constraint|relation|table) (?:"[^"]*"|'[^']*'))/i;
 
-/** One pass, so that what looks like a name within a quoted value is masked too. */
+/** Finds names and values in one pass, so that what looks like a name within a quoted value is masked too. */
 const TOKENS = new RegExp(`${NAMES.source}|${VALUES.source}`, "gi");
 
 /** An expression can look up a value, so a missing key is a name only if the expression has it. */

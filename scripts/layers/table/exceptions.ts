@@ -49,7 +49,6 @@ export const ENTRIES: readonly string[] = [
   "api/http/api/contract.ts",
   "api/http/api/commands.ts",
   "api/http/api/request.ts",
-  "api/http/api/reset_command.ts",
   "api/http/api/verification.ts",
 ];
 

@@ -102,11 +102,23 @@ export const COMMANDS = {
     command("get", "checkpoints", serviceId, "--save", file),
   deleteCheckpoint: (serviceId: string, createdAt: string) =>
     command("delete", "checkpoint", serviceId, ...flag("if-created", createdAt)),
-  resetOffset: ({ source_id, to, partition }: {
+  resetOffset: ({ source_id, to, partition, group_id, from }: {
     readonly source_id: string;
     readonly to: string;
     readonly partition?: number | undefined;
-  }) => command("offsets", "reset", source_id, "--to", to, ...flag("partition", partition)),
+    readonly group_id?: string | undefined;
+    readonly from?: string | undefined;
+  }) =>
+    command(
+      "offsets",
+      "reset",
+      source_id,
+      "--to",
+      to,
+      ...flag("partition", partition),
+      ...flag("group", group_id),
+      ...flag("if-offset", from),
+    ),
   deleteOffsets: ({ source_id, partition }: {
     readonly source_id: string;
     readonly partition?: number | undefined;

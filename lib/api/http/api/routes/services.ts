@@ -1,7 +1,6 @@
 import * as z from "zod";
 import { PERMISSIONS } from "../../../table/mod.ts";
 import { COMMANDS } from "../commands.ts";
-import { resetCommand } from "../reset_command.ts";
 import type { Route } from "../route.ts";
 import { count, next, page } from "../schemas/common.ts";
 import * as services from "../schemas/services.ts";
@@ -73,7 +72,7 @@ export const SERVICE_ROUTES = {
     roles: checkpoint.CommitOffset.roles,
     input: services.resetRequest,
     output: services.resetResult,
-    command: resetCommand,
+    command: COMMANDS.resetOffset,
   },
   "POST /api/group-offsets/{group_id}/reset": {
     summary: "Continue a consumer group without members after another record",

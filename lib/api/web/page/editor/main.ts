@@ -125,7 +125,7 @@ function completeFrom(
     const from = context.matchBefore(/[\w./]+/)?.from ?? pos;
     if (from === pos && !explicit) return null;
     const options = suggest(await schema, state.doc.toString(), from, pos, readWords())
-      // Of equal matches, the schema has the common option first.
+      // Suggestions that match equally well keep the order of the schema, which lists common options first.
       .map((option, i) => ({ ...option, sortText: String(i).padStart(4, "0") }));
     // In an expression, what follows a dot depends on what precedes it.
     return { from, options, validFor: /^[\w/]*$/ };

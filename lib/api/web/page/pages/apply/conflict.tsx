@@ -8,7 +8,7 @@ import { mergeTexts } from "./merge.ts";
 import { type Base, type Edit, loadBase, NO_BASE } from "./use_manifest.ts";
 
 type Props = {
-  /** Its tag is not that of the edit's base. */
+  /** The node's result, whose tag shows that the stored manifest has changed since the edit began. */
   readonly change: PipelineChange;
   readonly edit: Edit;
   readonly onResolve: (edit: Edit) => void;

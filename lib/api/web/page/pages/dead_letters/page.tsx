@@ -19,7 +19,7 @@ import { useSearch } from "./use_search.ts";
 /** Pushed records can have the same place and error, so the list shows the start of the payload. */
 const PREVIEW_CHARS = 60;
 
-/** As in the styles: a narrower screen shows either the list or one dead letter. */
+/** The width from which the style sheet shows the list beside a dead letter. */
 const WIDE = "(min-width: 1000px)";
 
 export function DeadLettersPage(): JSX.Element {

@@ -21,7 +21,7 @@ export const selection = computed((): Selection => {
   };
 });
 
-/** One record can be a dead letter of several stages. */
+/** The address of a dead letter includes its stage, since one record can fail in several stages. */
 export type LetterAddress = Pick<DeadLetter, "pipeline_id" | "stage_id" | "id">;
 
 export function isAt(letter: LetterAddress, { id, stage_id }: LetterAddress): boolean {

@@ -15,7 +15,7 @@ export type Letters = {
 };
 
 type Pages = Pick<Letters, "hasMore"> & {
-  /** Of the filter. */
+  /** The filter that these pages were loaded with, as JSON. */
   readonly key: string;
   readonly letters: readonly DeadLetter[];
 };

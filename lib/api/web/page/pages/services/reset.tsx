@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { resetCommand } from "../../../../http/api/reset_command.ts";
+import { COMMANDS } from "../../../../http/api/commands.ts";
 import { call } from "../../api/client.ts";
 import type { Column } from "../../components/list.tsx";
 import { type Action, ask } from "../../state/actions.ts";
@@ -41,7 +41,7 @@ function resetAction(row: Committed): Action {
     fields: [{ label: `Offset, now ${from}`, value: from, pattern: "\\d{1,20}" }],
     button: "Reset offset",
     isRisk: true,
-    command: (to) => resetCommand({ group_id, source_id, partition, from, to }),
+    command: (to) => COMMANDS.resetOffset({ group_id, source_id, partition, from, to }),
     run: async (to) => {
       const reset = { source_id, partition, from, to };
       const { partitions, message } = group_id === undefined
