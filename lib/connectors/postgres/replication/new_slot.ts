@@ -38,19 +38,21 @@ export async function createSlot(
   { context, signal }: Run,
 ): Promise<bigint> {
   const wait = { kind: "wait", key: Symbol() } as const;
-  using cleanUp = new DisposableStack();
-  cleanUp.defer(() => context.status.report({ ...wait, text: undefined }));
-  for (let tries = 1;; tries++) {
-    const [{ xid }] = await link.query(NEXT_XID) as [{ readonly xid: string }];
-    const lsn = await createOnce(link, names, server);
-    const [risks] = await link.query(risksSince(xid, names, tables)) as [Risks];
-    // Some databases create tables all the time.
-    const isLastTry = tries >= POSTGRES_LIMITS.slotTries;
-    if (!risks.mayBeWrong && (!risks.mayFail || isLastTry)) return lsn;
-    if (isLastTry) context.status.report({ ...wait, text: STILL_MIGRATING });
-    await link.query("rollback");
-    await link.query(`DROP_REPLICATION_SLOT "${names.slot}"`);
-    await sleep(context.timers, backoffPause(BACKOFF, tries), signal);
+  try {
+    for (let tries = 1;; tries++) {
+      const [{ xid }] = await link.query(NEXT_XID) as [{ readonly xid: string }];
+      const lsn = await createOnce(link, names, server);
+      const [risks] = await link.query(risksSince(xid, names, tables)) as [Risks];
+      // Some databases create tables all the time.
+      const isLastTry = tries >= POSTGRES_LIMITS.slotTries;
+      if (!risks.mayBeWrong && (!risks.mayFail || isLastTry)) return lsn;
+      if (isLastTry) context.status.report({ ...wait, text: STILL_MIGRATING });
+      await link.query("rollback");
+      await link.query(`DROP_REPLICATION_SLOT "${names.slot}"`);
+      await sleep(context.timers, backoffPause(BACKOFF, tries), signal);
+    }
+  } finally {
+    context.status.report({ ...wait, text: undefined });
   }
 }
 
