@@ -20,10 +20,12 @@ testInBrowser("a page that gets no stream says why", (browser) =>
       new Set([200]),
     );
     const { page, errors } = await openPage(browser, `${url}/pipelines`);
-    await page.getByText("This page isn't live").waitFor();
+    const notice = page.getByText("This page isn't live");
+    await notice.waitFor();
     await page.getByText(/^limit of 32 streams of one client reached/).waitFor();
     abort.abort();
     await page.getByRole("heading", { name: "No pipelines yet" }).waitFor();
-    assert.equal(await page.getByText("This page isn't live").count(), 0);
+    // The notice stays until all responses have arrived, and the list can be the first of them.
+    await notice.waitFor({ state: "detached" });
     assert.deepEqual(errors, []);
   }));
