@@ -9,7 +9,7 @@
 name: conveyor
 
 x-node: &node
-  image: ${CONVEYOR_IMAGE:-conveyor-etl-router:0.8.0}
+  image: ${CONVEYOR_IMAGE:-conveyor-etl-router:0.9.0}
   restart: unless-stopped
   read_only: true
   tmpfs: ["/tmp:mode=1777"]

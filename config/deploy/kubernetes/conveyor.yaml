@@ -97,7 +97,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: conveyor-etl-router }
       containers:
         - name: node
-          image: conveyor-etl-router:0.8.0
+          image: conveyor-etl-router:0.9.0
           args:
             - --config=/nodes/$(POD_NAME).yaml
             - --raft-advertise-addr=$(POD_NAME).conveyor-raft:50052

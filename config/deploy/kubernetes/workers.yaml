@@ -31,7 +31,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: conveyor-worker }
       containers:
         - name: node
-          image: conveyor-etl-router:0.8.0
+          image: conveyor-etl-router:0.9.0
           args:
             - --worker
             - --raft-advertise-addr=$(POD_IP):50052

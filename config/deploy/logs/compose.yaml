@@ -3,7 +3,7 @@ name: conveyor-logs
 
 services:
   collector:
-    image: ${CONVEYOR_IMAGE:-conveyor-etl-router:0.8.0}
+    image: ${CONVEYOR_IMAGE:-conveyor-etl-router:0.9.0}
     command: [--node-id=1, --pipelines=/pipelines]
     restart: unless-stopped
     stop_grace_period: 60s

@@ -35,7 +35,7 @@ spec:
       containers:
         # pipelines/kubernetes.yaml excludes the log of this container by its name.
         - name: conveyor-logs
-          image: conveyor-etl-router:0.8.0
+          image: conveyor-etl-router:0.9.0
           args: [--node-id=1, --pipelines=/pipelines]
           envFrom:
             - secretRef: { name: opensearch }

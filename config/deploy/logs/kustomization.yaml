@@ -10,4 +10,4 @@ secretGenerator:
   - { name: opensearch, envs: [opensearch.env] }
 images:
   # Set newName to the image in your registry.
-  - { name: conveyor-etl-router, newName: conveyor-etl-router, newTag: 0.8.0 }
+  - { name: conveyor-etl-router, newName: conveyor-etl-router, newTag: 0.9.0 }

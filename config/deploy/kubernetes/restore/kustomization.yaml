@@ -5,4 +5,4 @@ resources:
   - restore.yaml
 images:
   # Set newName to the image in your registry.
-  - { name: conveyor-etl-router, newName: conveyor-etl-router, newTag: 0.8.0 }
+  - { name: conveyor-etl-router, newName: conveyor-etl-router, newTag: 0.9.0 }

@@ -25,7 +25,7 @@ spec:
     seccompProfile: { type: RuntimeDefault }
   containers:
     - name: restore
-      image: conveyor-etl-router:0.8.0
+      image: conveyor-etl-router:0.9.0
       args: [restore, "-", --data-dir=/data/node]
       stdin: true
       stdinOnce: true
