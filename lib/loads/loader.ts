@@ -139,10 +139,16 @@ export class Loader {
       : error !== undefined && !isRefused
       ? "outage"
       : undefined;
-    const fault = isAtomic(group) && hasBegun ? this.faults.find(source.spec.id) : undefined;
+    const fault = isAtomic(group) && hasBegun
+      ? this.faults.findForAllTables(source.spec.id)
+      : undefined;
     const errors: Warning[] = isRefused ? error.toWarnings() : [];
     if (fault !== undefined) {
-      errors.push({ code: "job_failed", text: `nothing is committed after ${fault.code}` });
+      errors.push({
+        code: "job_failed",
+        text:
+          `it is left as it was, since the job has the problem ${fault.code}; follow its remedy, and run the job again`,
+      });
     }
     const isClean = error === undefined && units.every((it) => it.errors.length + it.dead === 0);
     const isDue = cutShort !== "stop" && errors.length === 0 && (isClean || !isAtomic(group));

@@ -124,7 +124,10 @@ export class SinkTargets {
       const known = isNewInput?.(table) ? undefined : this.#get(name);
       const verdict = judgeTarget({ name, hasData, size }, known, this.#rulesFor(table, known));
       if (verdict?.kind === "refusal") refusals.push({ text: verdict.text });
-      if (verdict?.kind === "warning") warnings.push({ code: verdict.code, text: verdict.text });
+      if (verdict?.kind === "warning") {
+        const subject = isDatabase(this.stage) ? `table ${name}` : undefined;
+        warnings.push({ code: verdict.code, text: verdict.text, subject });
+      }
     }
     return { ...plan, refusals, warnings };
   }

@@ -160,7 +160,9 @@ export class Sinks {
           listener.onNote(text, { stageId, options });
         }
       }
-      for (const warning of warnings) listener.onWarning(toProblem(spec.id, stageId, warning));
+      for (const warning of warnings) {
+        listener.onWarning({ ...toProblem(spec.id, stageId, warning), subject: warning.subject });
+      }
     }
   }
 
