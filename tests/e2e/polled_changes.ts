@@ -6,7 +6,12 @@ import { openSource } from "../../lib/engine/catalog/mod.ts";
 import { SourceRun, testContext } from "../../lib/steps/fixtures_test.ts";
 import { ON_NODE, type ResumePoint, type SourceKind, StageNotices } from "../../lib/steps/mod.ts";
 
-type Read = { readonly ids: number[]; readonly warnings: string; readonly position: string };
+type Read = {
+  readonly ids: number[];
+  readonly warnings: string;
+  readonly codes: string[];
+  readonly position: string;
+};
 
 export async function testChangedTables(
   t: Deno.TestContext,
@@ -43,6 +48,7 @@ export async function testChangedTables(
       return {
         ids,
         warnings: status.warnings.join(),
+        codes: status.problems.map(({ code }) => code),
         position: new TextDecoder().decode(from?.position),
       };
     };
@@ -102,8 +108,8 @@ export async function testChangedTables(
     await read();
     assert.equal((await read()).warnings, "");
     await run("update edited set n = 1 where id = 2");
-    const { ids, warnings } = await read();
-    assert.deepEqual(ids, []);
+    const { ids, warnings, codes } = await read();
+    assert.deepEqual([ids, codes], [[], ["target_differs"]]);
     assert.match(warnings, /rows that have changed but kept the cursor .*: 1;/);
   });
 

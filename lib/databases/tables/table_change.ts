@@ -233,8 +233,10 @@ async function checkEarlierRows(known: TableFacts, last: Cursor): Promise<void> 
   const hashes = await queries.readDoubtful(last) ?? [];
   const changedCount = hashes.filter((it) => !recent.includes(it)).length - Math.max(0, lateCount);
   if (changedCount <= 0) return;
+  // A cursor that is the primary key promises only new rows.
+  const findsOnlyNewRows = listCursor(known) === table.key.join(", ");
   warn(
-    "cursor_doubtful",
+    findsOnlyNewRows ? "cursor_doubtful" : "target_differs",
     `rows that have changed but kept the cursor ${value}, so the target has their old values: ${changedCount}`,
   );
 }

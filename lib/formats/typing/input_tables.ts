@@ -72,6 +72,8 @@ export class InputTables {
   /** By the key of their table. */
   readonly #flatColumns = new Map<string, FlatColumns>();
   readonly #emptyFiles = new Set<string>();
+  /** By the name of their file. */
+  readonly #blankSheets = new Map<string, Set<string>>();
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
   /** The notes of the first pass, until `report`. */
   readonly #notes: string[] = [];
@@ -105,6 +107,7 @@ export class InputTables {
         this.#files.delete(name);
         this.#fresh.delete(name);
         this.#emptyFiles.delete(name);
+        this.#blankSheets.delete(name);
       }
       return Promise.resolve();
     });
@@ -250,6 +253,7 @@ export class InputTables {
         if (!this.#givenNotes.has(text)) typing.note(text);
         this.#givenNotes.add(text);
       },
+      onBlankSheet: (sheet) => this.#blankSheets.getOrInsert(name, new Set()).add(sheet),
     };
     const reader = await openReader(content, {
       ...this.options,
@@ -398,6 +402,7 @@ export class InputTables {
     return {
       tables: [...this.#declared.keys()] as InputTable[],
       emptyFiles: [...this.#emptyFiles],
+      blankSheets: this.#blankSheets,
     };
   }
 

@@ -113,4 +113,6 @@ export interface Typing {
   note(text: string): void;
   /** Adds a note, unless another file has had the same one. */
   readonly noteOnce?: (text: string) => void;
+  /** Is called for a sheet that has a name of its own, but not even a header. */
+  readonly onBlankSheet?: (sheet: string) => void;
 }

@@ -99,7 +99,9 @@ function reportBlank(all: readonly Sheet[], blank: readonly Sheet[], options: Fo
   const main = findMainSheet(all);
   const named = blank.filter((it) => it === main || !hasDefaultName(it));
   const result = tables ? ", so its table is not written and keeps any rows that it has" : "";
-  for (const { name } of named) {
+  for (const sheet of named) {
+    const { name } = sheet;
+    if (!hasDefaultName(sheet)) options.typing?.onBlankSheet?.(name);
     notices?.onWarning("input_empty", {
       text: `sheet ${quote(name)} is blank${result}; if that is expected, list it in excludeSheets`,
       options: [["excludeSheets", name]],

@@ -10,6 +10,8 @@ export type DeclaredTables = {
   readonly tables: readonly InputTable[];
   /** Files that have neither a header nor a record. */
   readonly emptyFiles?: readonly string[];
+  /** The named sheets that have neither, by their file. */
+  readonly blankSheets?: ReadonlyMap<string, ReadonlySet<string>>;
   /** Whether the source feeds only this sink, directly. It can then rename and convert values for it. */
   readonly isDirect?: boolean;
   /** Whether a column that a sink has created becomes text for values of another kind, although it keeps its rows. */

@@ -32,8 +32,9 @@ export function planLoad(
   const tables = targets.map((target) => planTable(input, target, requested, rules));
   const plans = tables.map(({ value }) => value);
   const ofJob = { value: undefined, ...checkEmptyFiles(input, rules) };
+  const blank = { value: undefined, refusals: findBlankSheets(input, rules) };
   const shared = { value: undefined, refusals: findSharedTables(plans) };
-  return { tables: plans, ...messagesOf([ofJob, shared, ...tables]) };
+  return { tables: plans, ...messagesOf([ofJob, blank, shared, ...tables]) };
 }
 
 function planTable(
@@ -189,6 +190,18 @@ function checkEmptyFiles(
   if (mode !== "replace") return { warnings: [{ code: "input_empty", text: problem }] };
   const text = `${problem}, so rows can be missing; remove empty files, or give them a header`;
   return { refusals: [{ text }] };
+}
+
+/** A blank sheet has no columns, so its table would keep the old rows beside the replaced ones. */
+function findBlankSheets({ blankSheets, tables }: DeclaredTables, { mode }: SinkRules): Message[] {
+  if (mode !== "replace" || tables.length === 0) return [];
+  return [...blankSheets ?? []].flatMap(([file, sheets]) =>
+    Array.from(sheets, (sheet): Message => ({
+      text: `sheet ${quote(sheet)} of ${file} is blank, so its rows cannot be replaced; ` +
+        "give it a header, or list it in excludeSheets",
+      options: [["excludeSheets", sheet]],
+    }))
+  );
 }
 
 /** Two inputs can find one table by other names than their own. */
