@@ -40,10 +40,9 @@ export const DEDUPE = transform({
 node's clock. A record that is delivered again is recognized by its id and passes again. After a dead letter, the next record with its key
 passes. One that follows while a sink or service still has the first is dropped, and a problem tells you to replay the dead letter.
 
-For several fields, write a list: \`key: [shop, id]\`. A record passes if its key is empty:
+A record passes if its key is empty:
 null, a blank string, or a list of only those. Write \`record.json.?id\` for a field that can be missing. A record
-also passes if a service pushes it without a sequence number or idempotency key. A key that is the same for every
-record is refused.
+also passes if a service pushes it without a sequence number or idempotency key.
 
 **The keys survive restarts and moves.** A [job](../once.md#continuing) keeps them in its \`--data-dir\`. A node stores a key, and sends it
 to all other nodes, about 0.1 s after its record is finished. Until then, a duplicate can pass on another node or after a crash.

@@ -26,8 +26,7 @@ The key \`.\` replaces the whole payload:
 \`".": '{"id": record.json.id}'\`. Other keys are set in the new one.
 
 [Numbers](../expressions.md#numbers-and-their-digits) keep their digits, also in a calculation. A field that is a plain copy, such as
-\`total: record.json.order.sum\`, keeps its [type](../types.md) too. A number with a leading zero, such as \`zip: 01067\`, is an
-error; write \`zip: '"01067"'\`.`,
+\`total: record.json.order.sum\`, keeps its [type](../types.md) too.`,
   example: `set:
   gross: round(record.json.net * 1.19, 2)
   customer.name: record.json.first + " " + record.json.last`,

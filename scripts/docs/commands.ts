@@ -1,7 +1,7 @@
 // Writes the reference of commands into docs/commands.md. `deno task fix` runs it.
 
 import { fromFileUrl } from "@std/path";
-import { type CliCommand, PROGRAM } from "../../lib/app/cli/command.ts";
+import type { CliCommand } from "../../lib/app/cli/command.ts";
 import { COMMANDS } from "../../lib/app/cli/command_table.ts";
 import { CONNECTION_FLAGS } from "../../lib/app/cli/flags.ts";
 import { flagRow, usageOf } from "../../lib/app/cli/help.ts";
@@ -10,13 +10,13 @@ import { markdownTable, replaceSection } from "./markdown.ts";
 export const COMMANDS_PAGE = "docs/commands.md";
 
 /** A flag that this many commands have with one meaning is described once. */
-const MIN_COMMANDS_OF_SHARED_FLAG = 3;
+const MIN_COMMANDS_OF_SHARED_FLAG = 2;
 
 const SHARED_ROWS = [
   ...Map.groupBy(COMMANDS.flatMap(flagRowsOf), (row) => row.join()).values(),
 ].flatMap((rows) => rows.length < MIN_COMMANDS_OF_SHARED_FLAG ? [] : rows.slice(0, 1));
 
-/** The page links to these guides, in place of repeating their examples. */
+/** The guides with examples of a command. Its own examples are only in its help. */
 const GUIDES: Readonly<Record<string, string>> = {
   init: "testing.md",
   new: "services.md#write-one",
@@ -47,9 +47,8 @@ const GUIDES: Readonly<Record<string, string>> = {
 
 /** Returns the page with the current commands. */
 export function updateCommandsPage(page: string): string {
-  const overview = COMMANDS.map(({ name, summary }) => [`[\`${name}\`](#${name})`, summary]);
   const sections = {
-    overview: markdownTable(["Command", "Purpose"], overview),
+    overview: COMMANDS.map(({ name }) => `[\`${name}\`](#${name})`).toSorted().join(", "),
     connection: flagTable((["server", ...CONNECTION_FLAGS] as const).map((name) => flagRow(name))),
     shared: flagTable(SHARED_ROWS),
     commands: COMMANDS.map(sectionOf).join("\n\n"),
@@ -61,15 +60,12 @@ export function updateCommandsPage(page: string): string {
 }
 
 function sectionOf(command: CliCommand): string {
-  const { name, summary, description, examples } = command;
+  const { name, summary, description } = command;
   const { own = [], shared = [] } = Object.groupBy(
     flagRowsOf(command),
     (row) => SHARED_ROWS.some((it) => it.join() === row.join()) ? "shared" : "own",
   );
   const sharedNames = shared.map(([flag]) => `\`${flag.match(/--\S+/)}\``).join(", ");
-  const lines = examples.map(([comment, line]) =>
-    `# ${comment}\n${line.includes(PROGRAM) ? "" : `${PROGRAM} `}${line}`
-  );
   const choices = command.arguments.flatMap(({ name, choices = [] }) =>
     choices.length < 2 || choices.every((it) => description?.includes(`\n  ${it} `))
       ? []
@@ -80,12 +76,21 @@ function sectionOf(command: CliCommand): string {
     `\`${usageOf(command)}\``,
     `${escape(summary)}.`,
     ...paragraphsOf(description ?? ""),
-    ...paragraphsOf(command.exitCodes === undefined ? "" : `Exit codes:\n${command.exitCodes}`),
+    ...exitCodesOf(command),
     ...choices,
     ...own.length === 0 ? [] : [flagTable(own)],
     ...shared.length === 0 ? [] : [`[Shared flags](#shared-flags): ${sharedNames}`],
-    name in GUIDES ? `[Examples](${GUIDES[name]})` : `\`\`\`sh\n${lines.join("\n")}\n\`\`\``,
+    ...name in GUIDES ? [`[Examples](${GUIDES[name]})`] : [],
   ].join("\n\n");
+}
+
+/** Codes that several commands have are listed for the last of them. */
+function exitCodesOf({ name, exitCodes }: CliCommand): string[] {
+  if (exitCodes === undefined) return [];
+  const last = COMMANDS.findLast((it) => it.exitCodes === exitCodes)?.name;
+  return last === name
+    ? paragraphsOf(`Exit codes:\n${exitCodes}`)
+    : [`The exit codes are those of [\`${last}\`](#${last}).`];
 }
 
 /** Indented lines keep their layout. */

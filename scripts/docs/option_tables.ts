@@ -43,7 +43,7 @@ export function optionsOf(step: StepKind): string[] {
   if (step.role === "sink") {
     const rows = STEPS.filter(({ role, name }) => role === "source" && name === step.name).flatMap(
       rowsOf,
-    ).filter(isOptional);
+    );
     places.push({ link: "As in the [source](#source)", rows });
   }
   const byPlace = Map.groupBy(
@@ -52,7 +52,9 @@ export function optionsOf(step: StepKind): string[] {
   );
   const own = byPlace.get(undefined);
   const lines = places.flatMap((place) => {
-    const names = byPlace.get(place)?.map(([name]) => name);
+    const names = byPlace.get(place)?.map((row) =>
+      isOptional(row) ? row[0] : `${row[0]} (${REQUIRED})`
+    );
     return names === undefined ? [] : `- ${place.link}: ${names.join(", ")}`;
   });
   return [
@@ -100,8 +102,13 @@ function rowsOf(step: StepKind): Row[] {
     `\`${name}\``,
     valueOf(schema),
     required.includes(name) ? REQUIRED : defaultOf(schema),
-    schema.description ?? "",
+    linkTemplates(schema.description ?? ""),
   ]);
+}
+
+/** Links `${…}` to its rules. */
+export function linkTemplates(description: string): string {
+  return description.replace("`${…}`", "[$&](README.md#a-target-per-record)");
 }
 
 function defaultOf({ default: value }: JsonSchema): string {

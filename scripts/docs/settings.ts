@@ -4,7 +4,6 @@
 import { fromFileUrl } from "@std/path";
 import {
   DEFAULT_CONFIG_FILE,
-  type Flag,
   FLAGS,
   SECTIONS,
   type Setting,
@@ -15,32 +14,37 @@ import { markdownTable, replaceSection } from "./markdown.ts";
 export const PAGE = "docs/configuration.md";
 const LINE_WIDTH = 100;
 
-/** Returns the page with current tables. */
+/** The parts of allowed values that the page explains once, or that need no words in a table. */
+const SAID_IN_INTRODUCTION =
+  /^(an integer from|one of|empty, or) |, such as [^;]*; port 0 selects a free port/g;
+
+/** Returns the page with the current table. */
 export function updatePage(page: string): string {
-  return replaceSection(page, "settings", `${settingsTable()}\n\n${flagsTable()}`);
+  return replaceSection(page, "settings", settingsTable());
 }
 
+/** The settings that replace the TLS files for one port share a row. */
 function settingsTable(): string {
-  return markdownTable(
-    ["Setting", "Default", "Allowed values", "Description"],
-    SETTINGS.map((setting) => [
-      `\`${setting.path}\``,
+  const groups = Map.groupBy(SETTINGS, (setting) => portOf(setting) ?? setting.path);
+  const rows = [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map((setting) => [
+      group.flatMap(namesOf).map((name) => `\`${name}\``).join(", "),
       setting.default === undefined ? "required" : `\`${toYaml(setting.default)}\``,
-      setting.allowed.replace(/^an integer from /, ""),
-      describe(setting),
-    ]),
+      setting.allowed.replaceAll(SAID_IN_INTRODUCTION, ""),
+      group.length > 1 ? `Replace these files for ${portOf(setting)}.` : describe(setting),
+    ])
   );
+  return markdownTable(["Setting and flag", "Default", "Allowed values", "Description"], rows);
 }
 
-function flagsTable(): string {
-  const names = ({ name, short, value }: Flag) => {
-    const long = value === undefined ? `--${name}` : `--${name} ${value}`;
-    return short === undefined ? `\`${long}\`` : `\`-${short}\`, \`${long}\``;
-  };
-  return markdownTable(
-    ["Flag of `run`", "Setting or effect"],
-    FLAGS.map((flag) => [names(flag), flag.setting ? `\`${flag.setting}\`` : flag.help]),
-  );
+function portOf({ description }: Setting): string | undefined {
+  return /^Replaces tls\.\w+ for (.+)/.exec(description)?.[1];
+}
+
+function namesOf({ path }: Setting): string[] {
+  const flag = FLAGS.find(({ setting }) => setting === path);
+  if (flag === undefined) return [path];
+  return [path, `--${flag.name}`, ...flag.short === undefined ? [] : [`-${flag.short}`]];
 }
 
 /** Returns config/router.yaml: every setting with its default and a comment. */

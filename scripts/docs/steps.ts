@@ -9,7 +9,16 @@ import { optionsOf, SHARED_PAGE, sharedPage } from "./option_tables.ts";
 
 export const FOLDER = "docs/steps";
 
-const ROLES = ["source", "transform", "sink"] as const satisfies readonly StepKind["role"][];
+/** The index has the sources and sinks of each row. */
+const SYSTEMS: Readonly<Record<string, readonly string[]>> = {
+  "Files and objects": ["file", "s3", "download"],
+  "Databases": ["postgres", "mysql", "sqlite", "mongodb"],
+  "Changes of a database": ["postgres_changes", "mysql_changes"],
+  "Webhooks and APIs": ["http", "poll"],
+  "Brokers": ["kafka", "nats", "redis", "rabbitmq"],
+  "Syslog, TCP and UDP": ["socket"],
+  "Trials": ["generate", "stdout"],
+};
 
 /** Contents of all files in the folder, by name. */
 export function stepFiles(): ReadonlyMap<string, string> {
@@ -22,14 +31,24 @@ export function stepFiles(): ReadonlyMap<string, string> {
 }
 
 function index(): string {
-  const tables = ROLES.map((role) => {
-    const rows = STEPS.filter((step) => step.role === role).map(({ name, summary }) => [
-      `[${name}](${name}.md${hasTwoRoles(name) ? `#${role}` : ""})`,
-      summary,
-    ]);
-    return `## ${capitalize(role)}s\n\n${markdownTable(["Step", "Purpose"], rows)}`;
-  });
-  return `${[INTRODUCTION, ...tables, REFERENCES].join("\n\n")}\n`;
+  const linksOf = (names: readonly string[], role: StepKind["role"]) =>
+    names.flatMap((name) => STEPS.filter((step) => step.name === name && step.role === role))
+      .map(linkOf).join(", ");
+  const connectors = Object.entries(SYSTEMS)
+    .map(([system, names]) => [system, linksOf(names, "source"), linksOf(names, "sink")]);
+  const transforms = STEPS.filter(({ role }) => role === "transform")
+    .map((step) => [linkOf(step), step.summary]);
+  const parts = [
+    INTRODUCTION,
+    `## Sources and sinks\n\n${markdownTable(["For", "Sources", "Sinks"], connectors)}`,
+    `## Transforms\n\n${markdownTable(["Step", "Purpose"], transforms)}`,
+    REFERENCES,
+  ];
+  return `${parts.join("\n\n")}\n`;
+}
+
+function linkOf({ name, role }: StepKind): string {
+  return `[${name}](${name}.md${hasTwoRoles(name) ? `#${role}` : ""})`;
 }
 
 const INTRODUCTION = `# Built-in steps
@@ -48,32 +67,16 @@ const SQL_SINKS = listNames(
 
 const REFERENCES = `## Options that steps share
 
-[Shared options](${SHARED_PAGE}) has those for files, SQL and logins. These have one form in every step:
+[Shared options](${SHARED_PAGE}) has those for files, SQL and logins. A duration is a number with \`ms\`, \`s\`, \`m\`, \`h\` or \`d\`, such as \`30s\` or \`1h30m\`.
+\`maxBytes\` is a number of bytes, or a size such as \`10MB\` or \`1GiB\`.
 
-| Option                                              | Form                                                                                                                                    |
-| --------------------------------------------------- | --------------------------------------------------------------------------------------------------------------------------------------- |
-| \`interval\`, \`timeout\`, \`within\` and other durations | a number with \`ms\`, \`s\`, \`m\`, \`h\` or \`d\`, such as \`30s\` or \`1h30m\`                                                                      |
-| \`maxBytes\`                                          | a number of bytes, or a size such as \`10MB\` or \`1GiB\`                                                                                   |
-| \`key\`                                               | a field, or a list of fields: \`id\`, \`[shop, id]\`. \`dedupe\`, \`lookup\` and \`kafka\` also take paths such as \`customer.id\`, and expressions |
-| \`types\`                                             | a map of columns to their [types](../formats.md#types-of-columns)                                                                       |
-| \`follow\`                                            | whether a source on a node waits for more input. The default is \`false\` for \`file\` and \`s3\`, and \`true\` for \`postgres\` and \`mysql\`      |
-
-In \`dedupe\`, \`lookup\` and \`kafka\`, put a name with symbols into a list: \`key: ["Price ($)"]\`. A name with dots is a path, unless the
-record has a field with the whole name. An item with \`record.\` is an expression; beside it, write \`record.json["Price ($)"]\`.
-
-A list is an error for an option that takes one string.
+\`key\` is a field or a list of fields: \`id\`, \`[shop, id]\`. \`dedupe\`, \`lookup\` and \`kafka\` also take expressions, and paths such as
+\`customer.id\`; a field with the whole name precedes a path. There, put a name with symbols into a list: \`key: ["Price ($)"]\`.
+An item with \`record.\` is an expression; beside it, write \`record.json["Price ($)"]\`.
 
 ## Logins
 
-Every step that connects to a server has \`username\`, \`password\` and [\`tls\`](../security.md#tls-of-steps):
-
-\`\`\`yaml
-url: postgres://db.example.com/shop
-username: loader
-password: { env: DB_PASSWORD }
-tls: { ca: { file: ca.pem } }
-\`\`\`
-
+Every step that connects to a server has \`username\`, \`password\` and [\`tls\`](../security.md#tls-of-steps).
 \`username\` and \`password\` each replace that part of the URL, and need no percent-encoding. HTTP steps send them as Basic authentication,
 and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credentials\`](s3.md#credentials) in their place.
 
@@ -86,7 +89,6 @@ and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credential
 | a sink refuses one record, and accepts the next           | a dead letter; the others are written once                    |
 | a sink refuses every record, or cannot be reached         | the stage is blocked until that is repaired                   |
 | another system takes more than 5 s to answer              | the stage says what it waits for, until the call's time limit |
-| \`keep\` or \`columns\` misses a field beside a similar one   | a dead letter                                                 |
 | a step names a field that was in no record                | a warning                                                     |
 | a stored pipeline has options that \`validate\` now refuses | the stage is blocked, and names the option                    |
 
@@ -105,28 +107,43 @@ token: { file: secrets/token } # the content of a file on the node
 
 A password that is written into a manifest is refused. So is a value of 16 or more characters with a digit, under a name such as \`key\`
 or \`token\` in a URL, header or body. Variables named
-\`CONVEYOR_*\` cannot be read. A replaced file takes effect within seconds, also in a running source.
-[Security](../security.md#secrets-of-pipelines) says what is removed from messages.
+\`CONVEYOR_*\` cannot be read. [Security](../security.md#secrets-of-pipelines) covers rotation and redaction.
 In a job, [\`\${env.NAME}\`](../periods.md#variables) puts a variable that is no secret into a part of an option.
 
 ## Files
 
-Steps read and write files below the working directory of the node, or below the folders in the setting
-\`steps.paths\`, but [never those of the node itself](../security.md#what-a-pipeline-can-reach), or private keys.
-In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_STEPS} says on which \`node\` it runs.
+Steps, and the certificates in their URLs, use only [files](../security.md#what-a-pipeline-can-reach) below the working directory of the node or
+below \`steps.paths\`. In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_STEPS} names its \`node\`.
 
 ## A target per record
 
 The option that names the target of a sink, such as \`path\`, \`table\`, \`topic\` or \`url\`, can contain \`\${…}\`: an [expression](../expressions.md) that
-returns a string, a number or a bool. If it fails, or returns null or an empty string, the record becomes a dead letter.
-\`\${"$"}{\` is a literal \`\${\`. In an option that evaluates nothing, such as \`query\`, \`\${…}\` is an error.
+returns a string, a number or a bool, as in \`orders_\${record.json.year}\`. If it fails, or returns null or an empty string, the record becomes a dead letter.
+\`\${"$"}{\` is a literal \`\${\`.
+
+A value is one name, or a part of one. In a \`path\` or \`prefix\`, a value with a slash, a backslash, a control character or a leading dot is a
+dead letter. Slashes in the expression itself make folders: \`\${formatTime(record.json.at, "%Y/%m/%d")}\`. For folders such as
+\`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).
 
 If one target refuses a record, the stage shows the reason and tries later records. Once another target accepts one,
 the refused record becomes a dead letter. While all targets refuse, the stage is blocked and no dead letters are created.
 
+## Rows in SQL sinks
+
+The ${SQL_SINKS} sinks write the fields of the JSON payload to columns of the same name, and nested ones as JSON.
+A batch has the same result as writing its records one by one. [Types](../types.md) has the rules for values.
+
+- With a \`key\`, a repeated record changes nothing, and fields that a record lacks keep their value. Without a \`key\` or
+  \`exactlyOnce\`, it adds another row.
+- A field for a generated column is ignored.
+- A record whose row a trigger, rule or conflict clause skips is a dead letter, unless the sink has \`trustTriggers\`.
+- In PostgreSQL and MySQL, \`null\` is SQL null also in a JSON column, unless that column is \`not null\` or a database has given JSON null.
+- A missing table or column blocks the stage. A row without a partition, or without a \`not null\` column that is new to the sink, waits
+  until a later row succeeds.
+
 ## Deletes in SQL sinks
 
-With \`deletes: true\`, the ${SQL_SINKS} sinks apply [changes](../mirror.md) in their order:
+With \`deletes: true\`, these sinks apply [changes](../mirror.md) in their order:
 
 | Record                                | Effect                                                                   |
 | ------------------------------------- | ------------------------------------------------------------------------ |
@@ -136,7 +153,7 @@ With \`deletes: true\`, the ${SQL_SINKS} sinks apply [changes](../mirror.md) in 
 
 \`create\` takes the primary key from the record's key, and [follows migrations](../mirror.md#schema-changes). In a table
 without a key, a delete removes one equal row. A table that refuses its records blocks the whole stage, even with
-\`\${…}\`, since no change may be skipped. A sink that gets changes blocks until \`deletes\` is set either way.`;
+\`\${…}\`, since no change may be skipped.`;
 
 function page(name: string, kinds: readonly StepKind[]): string {
   const sections = kinds.map((kind) => {

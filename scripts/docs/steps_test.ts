@@ -5,6 +5,7 @@ import { Ajv } from "ajv";
 import { manifestSchema } from "../../lib/api/operations/manifest_schema.ts";
 import { STEPS } from "../../lib/engine/catalog/mod.ts";
 import { annotatedSchema, validateOptions } from "../../lib/steps/mod.ts";
+import { linkTemplates } from "./option_tables.ts";
 import { FOLDER, stepFiles } from "./steps.ts";
 
 Deno.test(`${FOLDER} has the current pages`, () => {
@@ -35,6 +36,11 @@ Deno.test("the examples are valid, by the validation and by the JSON Schema", ()
   }
 });
 
+Deno.test("the index links to every step", () => {
+  const index = stepFiles().get("README.md") ?? "";
+  for (const { name } of STEPS) assert.ok(index.includes(`[${name}](${name}.md`), name);
+});
+
 Deno.test("the table of options has the limits of a duration", () => {
   assert.match(stepFiles().get("poll.md") ?? "", /`interval` +\| duration from 10ms to 7d/);
 });
@@ -53,7 +59,10 @@ Deno.test("the page of a step describes each option, or links to a section that 
       const [, file, anchor] = lists.find((it) => it[3]?.includes(`\`${name}\``)) ?? [];
       const place = anchor === undefined ? text : sectionOf(file || page, anchor);
       const row = place?.split("\n").find((line) => line.startsWith(`| \`${name}\` `));
-      assert.ok(row?.includes(description ?? ""), `${step.name} ${step.role}: ${name}`);
+      assert.ok(
+        row?.includes(linkTemplates(description ?? "")),
+        `${step.name} ${step.role}: ${name}`,
+      );
     }
   }
 });

@@ -28,12 +28,7 @@ import {
   WHOLE_WORKBOOK,
 } from "../../steps/options/output_options.ts";
 import { duration, integer } from "../../steps/options/schema.ts";
-import {
-  checkTemplate,
-  FILE_NAME,
-  template,
-  TEMPLATE_DETAILS,
-} from "../../steps/options/template.ts";
+import { checkTemplate, FILE_NAME, template } from "../../steps/options/template.ts";
 import type { SinkContext, Step } from "../../steps/step.ts";
 import { FILE_LIMITS } from "./limits.ts";
 import { EarlierNotation } from "./write/earlier_notation.ts";
@@ -84,9 +79,6 @@ export const FILE_SINK = sink({
     `A record is delivered when its line is on disk. After a crash the last records may be written
 again. A line that the crash has cut is removed first, with a warning.
 
-The [name](../formats.md#writing) chooses the format, as \`out.csv\` or \`out.tsv.gz\` does. If such a file has JSON lines, the stage blocks until
-\`format\` is set or the file is moved away.
-
 With \`maxBytes\` or \`every\`, the file is renamed, for example to \`orders-20261217T101500000Z.jsonl\`, and a
 new one is started. Other programs may rename or remove the file, and several sinks may share it.
 
@@ -98,14 +90,14 @@ their names.
 
 ### Replacing a file
 
-With \`replace: true\`, [\`once\`](../once.md) writes all records as one file, and renames that to \`path\` if it ends with
-exit code 0. After a failure, a signal or a dead letter, the old file stays as it is. Without records, the file has only the
+With \`replace: true\`, [\`once\`](../once.md) writes all records as one file, and renames that to \`path\` only if it
+succeeds without dead letters. Without records, the file has only the
 columns that the source knows and those in \`types\`; DuckDB refuses a Parquet file without any. With \`--data-dir\`, it needs
 \`--from-start\`. No other sink may write the file. \`requireEmpty\` writes one file too, also after dead letters.
 
 ### CSV
 
-Each file starts with one header. Null and missing fields are empty, and an empty string is \`""\`. Lists and objects are written as JSON.
+Each file starts with one header. A missing field counts as [null](../formats.md#writing). Lists and objects are written as JSON.
 
 - **With \`columns\`**, other fields are left out. A column that no record has causes a warning, and an existing file with
   another header blocks the stage. Set \`columns\` if another program follows the file.
@@ -115,25 +107,18 @@ Each file starts with one header. Null and missing fields are empty, and an empt
   The sink refuses UTF-16, a header that is not UTF-8, lines that end with CR alone, a \`delimiter\` that the file does not have, and characters outside
   ASCII for a file that is not UTF-8. A job without a data directory also refuses a file that has none of its fields.
 
-\`byteOrderMark\` starts each new file with the mark, also after a rotation. The option does not add a mark to an existing file, or remove one.
-
-Text is written unchanged, but [a formula](../formats.md#formulas-in-csv) is a dead letter until \`escapeFormulas\` is set.
-
 ### Dead letters
 
 As the \`dlq\` of a pipeline, the sink writes lines with \`id\`, \`pipeline_id\`,
-\`stage_id\`, \`error\`, \`attempts\` and \`payload\`. A payload that is not JSON is in \`payload_text\` or \`payload_base64\`. The file has mode 600.
+\`stage_id\`, \`error\`, \`attempts\` and \`payload\`. A payload that is not JSON is in \`payload_text\` or \`payload_base64\`.
 
-With \`reasons: false\`, or with \`columns\`, \`types\` or \`partitionBy\`, it writes only the payloads. A file that has only payloads blocks the stage until
-\`reasons\` is set or the file is moved away.
+With \`reasons: false\`, \`columns\`, \`types\` or \`partitionBy\`, it writes only the payloads.
 
 ### A file per value
 
-With \`path: out/\${record.json.country}.jsonl\`, each value is one name, or a part of one. A value with a slash, a
-backslash, a control character or a leading dot becomes a dead letter, and so does one that leads to a file which steps
-may not use, or that [the file system cannot keep apart](../paths.md#values-in-names) from another. Slashes in the expression itself create folders: \`\${formatTime(record.json.at, "%Y/%m/%d")}\`.
-Beyond ${STEP_LIMITS.openTargets} files the sink continues and warns, since each costs a write to disk per batch.
-${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).`,
+\`path: out/\${record.json.country}.jsonl\` follows the rules for [a target per record](README.md#a-target-per-record). A value is also a dead letter
+if it leads to a file that steps may not use, or that [the file system cannot keep apart](../paths.md#values-in-names) from another.
+Beyond ${STEP_LIMITS.openTargets} files the sink continues and warns, since each costs a write to disk per batch.`,
   example: "file: { path: out/orders.jsonl, every: day, keep: 30 }",
   shorthand: "path",
   options: OPTIONS,

@@ -14,24 +14,22 @@ In CSV, a first line \`sep=;\` sets the delimiter. A column without a name becom
 headers are ignored.
 
 A line that cannot be read becomes a dead letter with its file and line, and the next one is read. If you then
-change the options of the source, such files are read again from the start, unless a sink has \`exactlyOnce\`. If a whole file is unreadable or
-ambiguous, the stage shows as blocked with the reason, but other files are still read.
+change the options of the source, such files are read again from the start, unless a sink has \`exactlyOnce\`. An unreadable or
+ambiguous file shows the stage as blocked, but other files are still read.
 
 ### Containers
 
 With \`format: container\`, the source reads the files of Docker's \`json-file\` driver, containerd and CRI-O, at
-\`/var/lib/docker/containers/*/*-json.log\` or \`/var/log/pods/*/*/*.log\`. A [record](../container-logs.md) has \`time\`,
-\`stream\`, \`message\` and \`container.name\`. Docker adds \`id\`, \`image\` and \`labels\` to \`container\`. The record of a pod also has the fields \`namespace\` and \`pod\`.
-\`time\` is also the event time. Long lines are joined, up to 4 MiB. A line without its last part arrives after 5 quiet minutes, or when its container is removed.
+\`/var/lib/docker/containers/*/*-json.log\` or \`/var/log/pods/*/*/*.log\`. A [record](../container-logs.md) has \`time\`, which is
+also the event time, \`stream\`, \`message\` and \`container.name\`. Docker adds \`id\`, \`image\` and \`labels\` to \`container\`, and a pod has \`namespace\` and \`pod\`. Long lines are joined, up to 4 MiB. A line without its last part arrives after 5 quiet minutes, or when its container is removed.
 
 ### Choosing files and lines
 
-Every file that matches a pattern is a partition of its own, so the order between files is not kept. Without \`follow\`, a job with
-\`detectTypes\` or \`--data-dir\` reads all files as one partition, and so does one whose sink has a key.
-It reads them in the order of their names, with \`part-10\` after \`part-2\`.
+Each file is a partition, so the order between files is not kept. Without \`follow\`, a job with \`detectTypes\`, \`--data-dir\` or a sink with
+a key reads them in the order of their names instead, with \`part-10\` after \`part-2\`.
 
 A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
-A node waits for the first match in an existing folder. A name that [differs only in letter case](../paths.md#patterns) is read, or refused until it is renamed or excluded.
+A node waits for the first match in an existing folder. [Letter case](../paths.md#patterns) has its own rules.
 
 A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match is read once. An item
 without a match gets a warning, and fails a job without \`--data-dir\`. If you add items, also to a single path, each file continues at its offset.

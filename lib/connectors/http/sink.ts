@@ -1,5 +1,4 @@
 import { sink } from "../../steps/define_step.ts";
-import { TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import { inspectRequestTls, REQUEST_SECRETS } from "./headers.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { checkSinkOptions, OPTIONS } from "./send/options.ts";
@@ -9,8 +8,7 @@ export const HTTP_SINK = sink({
   name: "http",
   summary: "Sends records to a web service",
   details:
-    `The payload is the body of the request. [Log stores and bulk APIs](../log-stores.md) has \`body\`, \`response\` and
-\`halve\`, with recipes for Elasticsearch, OpenSearch, Loki and ClickHouse.
+    `The payload is the body of the request. [Log stores](../log-stores.md) has recipes for bulk APIs.
 
 | Response                                      | Effect                                                                                               |
 | --------------------------------------------- | ---------------------------------------------------------------------------------------------------- |
@@ -31,13 +29,11 @@ dead letter. With \`csv\` or \`parquet\`, each batch is [a file](../formats.md#w
 If the same record gets no response twice (a closed connection, or \`timeout\`), the sink sends \`OPTIONS\` before
 each further attempt. If the service answers that but not the record, it counts as status 500.
 
-Requests for the records of a partition are sent one after the other, and later records
-[wait for a retry](../records.md#order-and-failures). With \`ordering: none\` on the
+The requests of a partition are sent [in order](../records.md#order-and-failures). With \`ordering: none\` on the
 [step](../pipelines.md), a node sends ${HTTP_STEP_LIMITS.requestsAtOnce} concurrently, or as many as \`parallelism\` allows.
 
-With \`url: https://example.com/customers/\${record.json.id}\`, each value is percent-encoded, so it stays one segment;
+With [\`\${…}\`](README.md#a-target-per-record) in \`url\`, each value is percent-encoded, so it stays one segment;
 one such as \`../x\` is a dead letter. Status 404 then counts like 410, and a batch has the records of one URL.
-${TEMPLATE_DETAILS}
 A status that makes the stage wait counts as a refusal by its URL; 408, 425 and 501 to 599 only after ${
       HTTP_STEP_LIMITS.failingUrlMs / 1_000
     } s. Status 429 and \`Retry-After\` stop all URLs. Headers cannot have \`\${…}\`.
@@ -51,15 +47,11 @@ applied again; for \`once\` without \`--data-dir\`, if the source has other opti
 The outcome of a request without a response, or with 500, 502 or 504, is unknown. A batch is then repeated with the same records, also
 after a stop and in the next job. A second 500 [halves](../log-stores.md#a-refused-batch) it.
 
-| A batch with an unknown outcome gets other keys                               | Warning |
-| ----------------------------------------------------------------------------- | ------- |
-| if it is halved, or gets later records because its URL keeps failing          | yes     |
-| after a stop or an edit, if it spans partitions or is cut differently         | yes     |
-| after an edit of the steps before the sink                                    | yes     |
-| after a stop or an edit, if its body differs, as with \`now()\` or a new \`body\` | no      |
-| after a crash, or on another node                                             | no      |
+With \`batch: none\`, a key depends on no other record. Any other batch with an unknown outcome can get new keys:
 
-With \`batch: none\`, a key depends on no other record.
+- With a warning: if it is halved, gets later records because its URL keeps failing, or the steps before the sink are edited. Also
+  after a stop or an edit, if it spans partitions or is cut differently.
+- Without one: after a crash, on another node, or if its body differs after a stop or an edit.
 
 After an unknown outcome, status 409 means that the service is still working on the request. The stage then
 waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,

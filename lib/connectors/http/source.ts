@@ -104,16 +104,16 @@ Files in a form are refused.
 
 Without \`token\` and \`signature\`, a node with authentication requires a token of the role \`source\` for the pipeline's id.
 
-Refused requests are a [problem](../alerts.md), with their count and the last reason. It becomes advice once requests succeed again.
+Refused requests are a [problem](../alerts.md).
 
 The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two; the count includes duplicates. A request that cannot be
 stored within ${
     RECORD_LIMITS.postWaitMs / 1_000
-  } s gets status 503, and what is not stored is dropped; \`error\` names the cause, such as a full pipeline, disk or memory. Send it
+  } s gets status 503, and what is not stored is dropped. Send it
 again, with the same \`Idempotency-Key\` if \`error\` says that the outcome is unknown. A waiting request is also dropped if its
 client closes the connection.
 
-A node that is starting or stopping answers 503 too, with \`Retry-After\`; a stopping node first finishes its running requests.
+A node that is starting or stopping answers 503 too, with \`Retry-After\`.
 Status 404 means that no enabled pipeline has the path.
 
 A request waits until there is room for all its records. Only one that could never fit is accepted in parts, so its retry needs a key. Later requests wait behind it,

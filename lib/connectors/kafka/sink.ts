@@ -25,7 +25,6 @@ import {
   findTargets,
   parseTemplate,
   type Targeted,
-  TEMPLATE_DETAILS,
 } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { MessageEncoder, type Unencoded } from "./registry/message_encoder.ts";
@@ -99,15 +98,11 @@ event time the timestamp. A message from the \`kafka\` source is copied exactly.
 go to the same partition, the one that Java clients would choose, in their order. A key of several fields is a JSON list.
 
 A message that the brokers refuse becomes a dead letter with their reason: it is too large, its time is
-out of range, or it has no key in a compacted topic. An error that all messages get, such as a missing topic,
-blocks the stage until it is repaired.
+out of range, or it has no key in a compacted topic. A missing topic blocks the stage; the sink creates none.
 
 With \`tombstones\`, a compacted topic keeps the current rows of [\`postgres_changes\`](postgres_changes.md). That needs
 \`alter table TABLE replica identity full\` for tables with large values, which an update otherwise lacks if they are unchanged.
-A \`truncate\` has no key, so it becomes a dead letter.
-
-\`topic\` can be \`shop.\${record.metadata.table}\`; the topics must exist.
-${TEMPLATE_DETAILS}`,
+A \`truncate\` has no key, so it becomes a dead letter.`,
   example: `kafka:
   brokers: [kafka-1:9092, kafka-2:9092]
   topic: orders

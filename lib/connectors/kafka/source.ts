@@ -57,37 +57,27 @@ export const KAFKA_SOURCE = source({
   name: "kafka",
   summary: "Reads the messages of Kafka topics",
   details:
-    `Each partition is read by one node. Partitions are [spread over the nodes](../growing.md#how-work-is-shared),
-and move when a node is down. Partitions that are added later are read from their beginning. Message n of a partition has the
+    `Partitions are [spread over the nodes](../growing.md#how-work-is-shared). Partitions that are added later are read from their beginning. Message n of a partition has the
 sequence number n + 1.
 
 The value becomes the payload, the key the key, headers metadata, and the timestamp the event time. Messages
 of aborted transactions are left out. A value with a header such as \`content-encoding: gzip\` is [unpacked](../queues.md#compressed-messages).
 
-Reading starts at the first message of each partition whose time is \`since\` or later; with \`latest\`, at the
-partition's end when the source first starts.
-
-The cluster stores the offsets. \`describe\`, the web page and \`conveyor_source_lag_records\` show the lag of each
-partition. With \`group\`, \`kafka-consumer-groups.sh\` shows it too. The source neither joins that group nor reads its offsets.
+The cluster stores the offsets, and \`describe\` shows the lag. With \`group\`, \`kafka-consumer-groups.sh\` shows it too, but the source neither joins that group nor reads its offsets.
 
 With \`topics\`, \`record.type\` is the name of the topic, and \`record.partition % ${KAFKA_LIMITS.partitions}u\` its partition. Topics keep
 their offsets when the list changes, or when \`topic\` becomes a list.
 
-| Situation                                       | Effect                                                                                                         |
-| ----------------------------------------------- | -------------------------------------------------------------------------------------------------------------- |
-| A message is larger than a record may be        | It becomes a dead letter that names partition and offset                                                       |
-| Retention deletes messages before they are read | Reading resumes at the oldest one; a [notice](../troubleshooting.md#input-that-has-vanished) counts the others |
-| The topic is created again                      | The source waits until its offsets are deleted                                                                 |
+A message that is larger than a record becomes a dead letter. If retention deletes unread messages, a
+[notice](../troubleshooting.md#input-that-has-vanished) counts them. If the topic is created again, the source waits until you delete its offsets.
 
 A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. In JSON lines it becomes
 an empty line, with a warning; in CSV and Parquet it is a dead letter. To keep its key, use
 \`set: { ".": '${TOMBSTONE_AS_OBJECT}' }\`.
-\`record.key\` is bytes,
-which \`set\` writes as base64; \`string(record.key)\` makes it a string.
 
 The metadata have the last value of each header as a string. If a header is binary, null or repeated, the entry
 \`${EXACT_HEADERS}\` lists all of them in base64. \`${EMPTY_PARTS}\` names a key or value that
-is empty instead of null. With these two, the sink makes an exact copy.`,
+is empty instead of null.`,
   example: `kafka:
   brokers: [kafka-1:9092, kafka-2:9092]
   topic: orders`,

@@ -1,5 +1,5 @@
 import { sink } from "../../steps/define_step.ts";
-import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
+import { checkTemplate } from "../../steps/options/template.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 import { OPTIONS, PART_OF_NAME } from "./options.ts";
@@ -9,11 +9,9 @@ export const MONGODB_SINK = sink({
   name: "mongodb",
   summary: "Writes records as documents to MongoDB",
   details:
-    `With \`key\`, a record replaces the document with its key, or is inserted, in the order of the records. With \`merge: true\`, it
-replaces only its own top-level fields. A new collection gets a unique index on the key. A time series cannot have a \`key\`.
+    `With \`key\`, a record replaces the document with its key, or is inserted, in the order of the records. With \`merge\`, it replaces only its own top-level fields. A new collection gets a unique index on the key. A time series cannot have a \`key\`.
 
 A record is delivered when a majority of the replica set has it.
-${TEMPLATE_DETAILS}
 
 ## Inserts
 
@@ -26,8 +24,8 @@ A time series has no unique \`_id\`, so there a retry can add documents, with a 
 
 ## URLs
 
-The URLs of Atlas, Cosmos DB and DocumentDB name no database, so set \`database\` beside them. The sink is not tested against those services.
-If neither \`tls\` nor \`mongodb+srv:\` states a mode, [the address decides](../security.md#without-a-stated-mode).
+The URLs of Atlas, Cosmos DB and DocumentDB need \`database\`; the sink is not tested against those services.
+Without \`tls\` or \`mongodb+srv:\`, [the address decides](../security.md#without-a-stated-mode) on TLS.
 
 | Parameters                                                                                    | Rule                                         |
 | --------------------------------------------------------------------------------------------- | -------------------------------------------- |
@@ -50,8 +48,8 @@ If neither \`tls\` nor \`mongodb+srv:\` states a mode, [the address decides](../
 | bytes, UUID                    | \`binData\`                                                   |
 | any other string               | \`string\`; a nested time of [parse](parse.md) gets a warning |
 
-A date that BSON lacks, such as \`infinity\`, is stored as its string, with a warning. A number of more than 34 digits is a dead letter,
-as is an array with bounds, and a time with microseconds in the key.
+A date that BSON lacks, such as \`infinity\`, is stored as its string, with a warning. An array with bounds is a dead letter, and so is
+a time with microseconds in the key.
 
 [Extended JSON](https://www.mongodb.com/docs/manual/reference/mongodb-extended-json/) names any other type, at any depth and in keys.
 So the output of \`mongoexport --jsonFormat=canonical\` keeps its types. The sink reads \`$oid\`, \`$date\`, \`$numberInt\`, \`$numberLong\`, \`$numberDouble\`,
@@ -65,7 +63,6 @@ steps:
   - set:
       _id: '{"$oid": record.json._id}'
       seen: '{"$date": now()}'
-      time: '{"$date": record.json.time}'
       price: '{"$numberDouble": record.json.price}'
 \`\`\`
 
@@ -81,7 +78,7 @@ all documents of the collection. With \`key\` alone, these are dead letters. An 
 
 ## Refused documents
 
-A document that a validator or a unique index refuses becomes a dead letter, and the rest of its batch is written once. So does one with:
+A document that a validator or a unique index refuses becomes a dead letter. So does one with:
 
 - a key field that is missing, null or a list;
 - a top-level name that starts with \`$\`;

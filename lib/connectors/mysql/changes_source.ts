@@ -33,24 +33,14 @@ const OPTIONS = z.strictObject({
 export const MYSQL_CHANGES = source({
   name: "mysql_changes",
   summary: "Reads the rows of MySQL or MariaDB tables, then every insert, update and delete",
-  details:
-    `It reads the binary log. [MySQL and MariaDB](../mysql.md) shows how to set that up and what to watch. \`url\` is that of the
+  details: `It reads the binary log, which needs [a setup](../mysql.md). \`url\` is that of the
 [\`mysql\` source](mysql.md#source), but must not lead through a proxy that splits reads from writes.
 
-The payload is the row as a JSON object, with the values that the \`mysql\` source gives. The key is the primary key, or else
-a unique index without nulls, such as \`{"id":7}\`. The metadata are \`op\`, \`schema\` (the database), \`table\`, \`lsn\` (the number of
-the log file and the offset in it) and, except for \`read\`, \`commit_time\`, which is also the event time. Changes come in the
-order of their commits.
+Records are like those of [\`postgres_changes\`](postgres_changes.md), with the values that the \`mysql\` source gives. These parts differ:
 
-| \`op\`       | Payload                             |
-| ---------- | ----------------------------------- |
-| \`read\`     | a row that existed before           |
-| \`insert\`   | the new row                         |
-| \`update\`   | the new row                         |
-| \`delete\`   | the key; without one, the whole row |
-| \`truncate\` | \`{}\`                                |
-
-A changed key is a \`delete\` and an \`insert\`, and so is every update of a table without a key. Virtual columns are absent.`,
+- Without a primary key, a unique index without nulls is the key. Without either, a \`delete\` has the whole row.
+- An \`update\` has all columns, also large ones. Virtual columns are always absent.
+- \`schema\` is the database, and \`lsn\` the number of the log file and the offset in it.`,
   example: `mysql_changes:
   url: { env: DATABASE_URL }
   tables: [orders, customers]`,

@@ -5,8 +5,8 @@ import { integer } from "../../steps/options/schema.ts";
 import { SERVER_SETTINGS_OPTION } from "../../steps/options/server_settings.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import {
-  CHANGE_DETAILS,
   checkTableOptions,
+  SQL_SINK_DETAILS,
   sqlCapabilities,
   tableOptions,
 } from "../../databases/sql/options.ts";
@@ -30,11 +30,8 @@ const OPTIONS = z.strictObject({
 export const MYSQL_SINK = sink({
   name: "mysql",
   summary: "Writes records to a MySQL or MariaDB table",
-  details:
-    `[MySQL and MariaDB](../mysql.md) lists the supported versions. Fields of the JSON payload become columns of the same name; nested ones are
-stored as JSON. With a \`key\`, a record that is repeated changes nothing, and fields that a record does not have keep
-their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. A batch has the same result as
-writing its records one by one.
+  details: `${SQL_SINK_DETAILS}
+[MySQL and MariaDB](../mysql.md) lists the supported versions.
 
 Values are stored unchanged, whatever the server's settings. These records are dead letters, unless a
 [conversion](../types.md#conversions) allows the change:
@@ -45,19 +42,11 @@ Values are stored unchanged, whatever the server's settings. These records are d
   that ignores case, \`"A"\` does not replace \`"a"\`.
 
 Times are in ISO 8601. A \`datetime\` gets one with an offset in UTC, and any other as it is. \`true\` and \`false\` are 1 and 0. A binary
-column takes \`"\\\\x00ff"\` as hex. A field for a generated column is ignored. \`null\` is SQL null, also in a JSON column,
-unless that column is \`not null\` or a database has given JSON null.
+column takes \`"\\\\x00ff"\` as hex.
 
-\`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For other fields it makes columns of the types \`decimal(65,30)\`,
+For a field without a [type](../types.md), \`create\` chooses among \`decimal(65,30)\`,
 \`longtext\`, \`tinyint(1)\`, \`datetime(6)\` and \`json\`, by the first value that is not null; in the key, \`decimal(65,0)\` and
-\`varchar(255)\`. A new column stays even if its record is refused.
-
-A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets. A row
-without a partition, or without a \`not null\` column that is new to the sink, waits until a later row succeeds.
-
-${CHANGE_DETAILS}
-
-\`url\` is that of the [source](#source).`,
+\`varchar(255)\`. A new column stays even if its record is refused.`,
   example: `mysql:
   url: { env: DATABASE_URL }
   table: orders

@@ -18,15 +18,9 @@ export const MYSQL_SOURCE = source({
   name: "mysql",
   summary: "Reads a MySQL or MariaDB table or query: new and changed rows, or all in a job",
   details:
-    `A row becomes a JSON object with its columns, and [their values as they are](../mysql.md#types). A job without
-\`--data-dir\` [reads a table, a query or several tables whole](../export.md), and needs only the privilege \`select\`.
-
-On a node and with \`--data-dir\`, the cursor works as in the
-[\`postgres\` source](postgres.md#source), also for open transactions, null cursors, times in the future, replicas and edits
-of the options. An \`auto_increment\` id finds new rows, and a column \`updated_at\` also changed ones. Deleted rows need
-[\`mysql_changes\`](mysql_changes.md) or [a sync](../sync.md).
-
-To see open transactions and a \`truncate\`, a cursor needs the privilege \`process\`.
+    `A row becomes a JSON object with its columns, and [their values as they are](../mysql.md#types). It is read as by the
+[\`postgres\` source](postgres.md#source), with the same rules for cursors. A whole read needs only the privilege \`select\`. A cursor also needs
+\`process\`, to see open transactions and a \`truncate\`. Deleted rows need [\`mysql_changes\`](mysql_changes.md) or [a sync](../sync.md).
 
 ${URL_DETAILS}`,
   example: `mysql:

@@ -1,5 +1,5 @@
 import { sink } from "../../steps/define_step.ts";
-import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
+import { checkTemplate } from "../../steps/options/template.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { NATS_LIMITS } from "./limits.ts";
 import { SECRETS, SINK_OPTIONS } from "./options.ts";
@@ -21,8 +21,7 @@ A full stream that discards new messages blocks the stage. Later messages of the
 
 The value of a \`\${…}\` stays within one token. One with \`.\`, \`*\`, \`>\`, white space or a leading \`$\` makes a dead letter,
 and so does a subject of more than ${NATS_LIMITS.subjectChars} characters. With \`allowDots: true\`, a value can have several tokens, so that
-\`subject: out.\${record.type}\` relays the subjects of a \`nats\` source. No token can then start with \`$\` or \`_INBOX\`.
-${TEMPLATE_DETAILS}`,
+\`subject: out.\${record.type}\` relays the subjects of a \`nats\` source. No token can then start with \`$\` or \`_INBOX\`.`,
   example: `nats:
   url: nats://queue:4222
   subject: orders.\${record.json.region}`,

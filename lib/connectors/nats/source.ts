@@ -10,14 +10,14 @@ export const NATS_SOURCE = source({
     `The data of a message becomes the payload, its subject \`record.type\`, and its time the event time. Headers become
 metadata; commas join the values of a repeated one. A message with a header that is not UTF-8 becomes a dead letter.
 
-One node reads the stream, in order. [\`exactlyOnce\`](../exactly-once.md) works, and \`describe\` shows the lag. The source needs
+One node reads the stream, in order. The source needs
 NATS 2.9. Its user must be allowed to publish to \`$JS.API.>\` and \`$JS.ACK.>\`, and to subscribe to \`_INBOX.>\`.
 
-**With \`consumer\`, the stream is a [work queue](../queues.md#nats)**, and can have any retention. Without it, the stream is a log with the
-retention \`limits\`: the source uses a temporary consumer without acks, and the cluster stores the sequence number as the offset.
+**With \`consumer\`, the stream is a [work queue](../queues.md#nats)**. Without it, the stream is a log, and needs the
+retention \`limits\`. The source then acknowledges nothing, and the cluster stores its offset.
 
-Source and sink try the servers of \`url\` in order. A URL can have a login, as in \`nats://USER:PASSWORD@HOST\` or \`nats://TOKEN@HOST\`;
-write such a \`url\` as a reference. \`domain\` changes the API to \`$JS.DOMAIN.API.>\`, and \`inboxPrefix\` replaces \`_INBOX\`.
+Source and sink try the servers of \`url\` in order. A URL can have a login, as in \`nats://USER:PASSWORD@HOST\` or \`nats://TOKEN@HOST\`.
+\`domain\` changes the API to \`$JS.DOMAIN.API.>\`.
 
 In a log, these events leave a [notice](../troubleshooting.md#input-that-has-vanished):
 

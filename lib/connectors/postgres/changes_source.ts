@@ -34,8 +34,7 @@ const OPTIONS = z.strictObject({
 export const POSTGRES_CHANGES = source({
   name: "postgres_changes",
   summary: "Reads the rows of PostgreSQL tables, then every insert, update and delete",
-  details:
-    `It uses logical replication. [Mirroring a database](../mirror.md) shows how to set that up and what to watch.
+  details: `It uses logical replication, which needs [a setup](../mirror.md).
 \`url\` is that of the [\`postgres\` source](postgres.md#source), but must not lead through a pooler.
 
 The payload is the row as a JSON object, with the values that the \`postgres\` source gives. The key is the primary

@@ -21,8 +21,7 @@ const OPTIONS = pollingOptions(
 export const POSTGRES_SOURCE = source({
   name: "postgres",
   summary: "Reads a PostgreSQL table or query: new and changed rows, or all in a job",
-  details:
-    `A row becomes a JSON object with its columns, numbers with all their digits. A job without \`--data-dir\`
+  details: `A row becomes a JSON object with its columns. A job without \`--data-dir\`
 [reads a table, a query or several tables whole](../export.md), and needs no cursor.
 
 On a node and with \`--data-dir\`, rows are read in the order of the cursor columns, and then of the primary key. The cursor must rise with

@@ -1,6 +1,5 @@
 import { sink } from "../../steps/define_step.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
-import { TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { RABBITMQ_LIMITS } from "./limits.ts";
 import { checkTarget, PART_OF_KEY, SINK_OPTIONS } from "./options.ts";
@@ -9,7 +8,7 @@ export const RABBITMQ_SINK = sink({
   name: "rabbitmq",
   summary: "Publishes records to RabbitMQ",
   details:
-    `Set \`exchange\` with a \`routingKey\`, or \`queue\`. The sink creates neither. Messages are persistent, and a record is delivered
+    `The sink creates no exchange or queue. Messages are persistent, and a record is delivered
 when the server has confirmed that its queues have it. A batch can arrive twice after a crash of the node, or with a warning
 after a lost confirm.
 
@@ -23,9 +22,7 @@ Headers that the server writes or routes by are left out, such as \`x-death\` an
   Other queues of the exchange get the refused messages twice, and the first of them with each retry.
 - **A memory or disk alarm blocks the stage**, which then continues without a repeat.
 - **A message above the server's \`max_message_size\` becomes a dead letter.** So does one whose metadata have over ${RABBITMQ_LIMITS.headerBytes} bytes,
-  or whose routing key has over ${RABBITMQ_LIMITS.nameBytes}.
-
-${TEMPLATE_DETAILS}`,
+  or whose routing key has over ${RABBITMQ_LIMITS.nameBytes}.`,
   example: `rabbitmq:
   url: amqp://queue:5672
   exchange: orders

@@ -1,5 +1,5 @@
 import { sink } from "../../steps/define_step.ts";
-import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
+import { checkTemplate } from "../../steps/options/template.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { PART_OF_KEY, SINK_OPTIONS } from "./options.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
@@ -15,8 +15,7 @@ A record is delivered when Redis has answered. It survives a crash of Redis only
 Redis gives each entry a new id, so a batch can arrive twice after a crash of the node, or with a warning after a lost answer.
 A server that is full or read-only blocks the stage.
 
-The value of a \`\${…}\` may have no colon or brace.
-${TEMPLATE_DETAILS}`,
+The value of a \`\${…}\` may have no colon or brace.`,
   example: `redis:
   url: redis://cache:6379
   stream: orders`,

@@ -12,7 +12,7 @@ export const REDIS_SOURCE = source({
 strings, which [parse](parse.md) converts; a repeated name gets a list. With \`field\`, the payload is the value of that field, in
 any format. An entry becomes a dead letter if it is larger than a record, lacks \`field\`, or has another field that is not UTF-8.
 
-One node reads the stream, in order. [\`exactlyOnce\`](../exactly-once.md) works, and \`describe\` shows the lag. The source needs Redis 7.
+One node reads the stream, in order. The source needs Redis 7.
 
 **With \`group\`, the stream is a [work queue](../queues.md#redis).** Without it, the stream is a log: the source deletes nothing, and the
 cluster stores the id with the offset. That needs the commands \`XINFO\`, \`XRANGE\`, \`XREAD\`, \`MULTI\` and \`EXEC\`.
@@ -20,11 +20,8 @@ cluster stores the id with the offset. That needs the commands \`XINFO\`, \`XRAN
 Source and sink connect to one server, not to Sentinel or Redis Cluster.
 \`url\` can have the parameters \`protocol\`, \`decode_responses\`, \`ssl_cert_reqs=required\` and \`ssl_check_hostname=true\`, which have no effect.
 
-In a log, these events leave a [notice](../troubleshooting.md#input-that-has-vanished):
-
-- **Unread entries are trimmed or deleted.** Reading continues at the next one.
-- **The stream is deleted.** A new one with its key is read from its start.
-- **The server loses entries that were read**, as in a failover. Reading continues with the new ones.`,
+A log gets a [notice](../troubleshooting.md#input-that-has-vanished) if unread entries are trimmed or deleted, if the stream is deleted, or if
+a failover loses entries that were read. Reading continues with what is there.`,
   example: `redis:
   url: redis://cache:6379
   stream: orders`,

@@ -75,10 +75,9 @@ export const S3_SINK = sink({
   name: "s3",
   summary: "Writes records as objects to a bucket of S3 or a compatible store",
   details:
-    `An object has a key such as \`orders/20261217T101500000Z-9f86d081884c7d65.parquet\`: the prefix, the time, a random
-part, and the extension of its format. No such object is overwritten, so pipelines and nodes can share a prefix. Each is
-uploaded with one request, so it appears whole or not at all, and a crash leaves no unfinished upload to pay for.
-[Credentials](#credentials) are those of the source.
+    `An object has a key such as \`orders/20261217T101500000Z-9f86d081884c7d65.parquet\`: the time and a random
+part follow the prefix. No such object is overwritten, so pipelines and nodes can share a prefix. Each
+appears whole or not at all, and a crash leaves no unfinished upload.
 
 ### When records are delivered
 
@@ -102,14 +101,7 @@ they are then in the bucket twice.
 ### One object
 
 With \`object\` and \`replace\` or \`requireEmpty\`, a [job](../once.md) uploads one object when it ends, as a
-[\`file\` sink](file.md#replacing-a-file) writes one file. S3 takes up to 5 GB in one request.
-
-### A prefix per value
-
-With \`prefix: orders/\${record.json.country}/\`, each value is one name, or a part of one. A record becomes a dead
-letter if the [expression](../expressions.md) fails, or returns null, an empty string, or a value with a slash, a backslash, a
-control character or a leading dot. Slashes that are written in the expression make folders:
-\`\${formatTime(record.json.at, "%Y/%m/%d")}/\`. For folders such as \`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).`,
+[\`file\` sink](file.md#replacing-a-file) writes one file. S3 takes up to 5 GB in one request.`,
   example: 's3: { bucket: lake, prefix: "${record.metadata.table}/", format: parquet, every: 5m }',
   secrets: SECRETS,
   options: OPTIONS,

@@ -48,8 +48,7 @@ export const S3_SOURCE = source({
   details:
     `Each object is read once, in any [format](../formats.md) that a file can have. One that is overwritten is read
 again, with a warning. The metadata \`bucket\`, \`key\` and \`line\` say where a record is from. Without \`match\`, names that start
-with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. With it, [folders of unfinished work](../lake.md#what-is-not-read) are. A source that would read the objects of its own
-pipeline is refused.
+with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. With it, [folders of unfinished work](../lake.md#what-is-not-read) are.
 
 A job reads \`part-10\` after \`part-2\`. A node reads in the byte order of the keys, so pad such numbers with zeros there.
 
@@ -63,32 +62,25 @@ inside the object, and the last records can be delivered again.
 
 Without \`credentials\`, the AWS SDK uses those of the node: \`AWS_ACCESS_KEY_ID\` and \`AWS_SECRET_ACCESS_KEY\`, the
 files in \`~/.aws\` with \`AWS_PROFILE\`, or the role of its pod, task or instance. \`credential_process\` is not
-supported, since a node starts no programs. See [security](../security.md#cloud-credentials). The source needs
+supported. See [security](../security.md#cloud-credentials). The source needs
 \`s3:ListBucket\` and \`s3:GetObject\`, and the sink \`s3:PutObject\`. With the first two as well, a Parquet sink
-[compares its types](../formats.md#types-of-columns) with those of earlier objects. After a refusal, the files are read
-again, so renewed credentials need no restart. A public bucket needs \`anonymous: true\`.
+[compares its types](../formats.md#types-of-columns) with those of earlier objects. Renewed credentials need no restart.
 
-A directory bucket (S3 Express One Zone) needs \`region\` and \`s3express:CreateSession\`. The source sorts its listing in
-memory, and blocks if the prefix has more than ${groupDigits(S3_LIMITS.directoryObjects)} objects.
+A directory bucket (S3 Express One Zone) needs \`region\` and \`s3express:CreateSession\`. The source blocks if the prefix has more than ${
+      groupDigits(S3_LIMITS.directoryObjects)
+    } objects.
 
 ### Errors
 
-| Situation                                                       | Result                                                                                       |
-| --------------------------------------------------------------- | -------------------------------------------------------------------------------------------- |
-| wrong credentials, region or bucket; throttling                 | the stage is blocked, and names the cause                                                    |
-| [a header, footer or column in doubt](../formats.md#the-header) | the stage is blocked, and names the option                                                   |
-| a line, row or row group cannot be read                         | a dead letter; the rest of the object is read                                                |
-| an object is truncated, archived or in another format           | a dead letter with its key; store it again. In a job, a [bad file](../once.md#bad-files)     |
-| an object is removed or replaced before its end is read         | a [notice](../troubleshooting.md#input-that-has-vanished); a new version is read from byte 0 |
+An object that is truncated, archived or in another format becomes a dead letter with its key; store it again. In a job, it is a
+[bad file](../once.md#bad-files). An object that is removed or replaced before its end is read gets a
+[notice](../troubleshooting.md#input-that-has-vanished). Lines and headers are handled as by the [\`file\` source](file.md#formats).
 
 ### Many objects
 
-The position is at most 42 KB, however many objects are finished. It knows the newest ${
-      S3_LIMITS.knownObjects / 2
-    } to ${S3_LIMITS.knownObjects} objects one by
-one, and the others by their time. A slow upload can appear with an older time, and is still found. If many
+A slow upload can appear with an older time, and is still found. If many
 appear that late at once, a warning counts those that are missed.
-If a burst has more objects than the position holds, the rest waits for ${
+If a burst has more than ${S3_LIMITS.knownObjects} objects, the rest waits for ${
       S3_LIMITS.settleMs / 1_000
     } s.
 

@@ -25,7 +25,6 @@ template(name="conveyor" type="string"
 \`\`\`
 
 While the node restarts, rsyslog holds up to 100,000 messages in memory, and retries. Without the last two lines, it discards them.
-The template differs from \`RSYSLOG_SyslogProtocol23Format\` only in that it removes one space at the start of \`message\`.
 **rsyslog damages JSON that has no tag before it**, since it takes the first key for one. Give such a sender a tag, or let it send to the node.
 
 The source does not authenticate senders, also with \`tls\`; restrict them with a firewall. The metadata \`peer\` has the sender's IP address.
@@ -33,14 +32,8 @@ The messages of a connection keep their order.
 
 ## Formats
 
-| Format                    | Record                                   |
-| ------------------------- | ---------------------------------------- |
-| \`json\`, \`jsonl\`, \`ndjson\` | each line, which must be JSON            |
-| \`text\`                    | each line, as \`{"line": "…"}\`            |
-| \`raw\`                     | each line as it is, unchecked            |
-| \`syslog\`                  | each message of RFC 5424 or 3164, parsed |
+\`json\`, \`jsonl\` and \`ndjson\` need JSON in each line. \`text\` and \`raw\` are those of [\`file\`](file.md#formats), and \`syslog\` parses RFC 5424 and 3164.
 
-[\`multiline\`](../application-logs.md#join-lines) joins the lines of a stack trace, and holds up to twice its \`maxBytes\` per connection.
 Empty lines are left out. A datagram has any number of lines, or one syslog message. By TCP, a syslog message ends with a newline or a
 null character, or follows its length. A null character also ends JSON by TCP, as in GELF.
 
@@ -113,13 +106,12 @@ Without a majority, or if the pipeline is deleted, only the node's log has it.
 
 ## Limits
 
-A message above \`maxLineBytes\` becomes a dead letter with its beginning, and the rest of it is discarded as it arrives. One within which
-its connection breaks is a dead letter too.
+A message above \`maxLineBytes\` becomes a dead letter with its beginning. So does one that a broken connection cuts.
 
 A connection above \`maxConnections\` is closed at once, with a warning. So is one that takes all \`socket\` sources above ${
     100 * LIMITS.descriptorShare
   }% of the node's limit
-of open files. Each connection takes at most \`maxLineBytes\` plus about 160 KiB for its input.`,
+of open files. Each connection takes at most \`maxLineBytes\` plus about 160 KiB for its input, and \`multiline\` up to twice its \`maxBytes\`.`,
   example: `socket:
   listen: 127.0.0.1:5140
   format: syslog`,

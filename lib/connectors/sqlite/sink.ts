@@ -2,8 +2,8 @@ import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { checkTemplate } from "../../steps/options/template.ts";
 import {
-  CHANGE_DETAILS,
   checkTableOptions,
+  SQL_SINK_DETAILS,
   sqlCapabilities,
   tableOptions,
 } from "../../databases/sql/options.ts";
@@ -28,23 +28,12 @@ const OPTIONS = z.strictObject({
 export const SQLITE_SINK = sink({
   name: "sqlite",
   summary: "Writes records to a SQLite database, with nothing to install",
-  details:
-    `Fields of the JSON payload become columns of the same name; nested ones are stored as JSON text,
-booleans as 1 and 0. With a \`key\`, a record that is repeated changes nothing, and fields that a record does
-not have keep their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. Records are written in their
-order. A field for a generated column is ignored. A record whose row \`raise(ignore)\` or \`on conflict ignore\` skips in a table
-is a dead letter, unless the sink has \`trustTriggers\`.
+  details: `${SQL_SINK_DETAILS} Booleans are stored as 1 and 0.
 
-Numbers keep their digits. A number that fits neither a 64-bit integer nor a double is stored as text if \`create\` has made
-the column. In a column of yours for numbers, it is a dead letter, unless a [conversion](../types.md#conversions) allows
-rounding. In a key, \`1\` and \`"1"\` are the same.
+A number that fits neither a 64-bit integer nor a double is stored as text if \`create\` has made the column. In a key, \`1\` and \`"1"\` are the same.
 
-A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets. A row
-without a \`not null\` column that is new to the sink waits until a later row succeeds.
 If you rename a column that \`create\` has made, it is not created again. If the file is deleted or replaced, the sink
-opens the path again.
-
-${CHANGE_DETAILS}`,
+opens the path again.`,
   example: `sqlite:
   path: orders.db
   table: orders

@@ -31,10 +31,9 @@ const OPTIONS = z.strictObject({
 export const SQLITE_SOURCE = source({
   name: "sqlite",
   summary: "Reads tables or a query of a SQLite database, in a job",
-  details:
-    `It runs only with \`once\`, and opens the file read-only. Without \`--data-dir\` it [reads whole](../export.md).
+  details: `It opens the file read-only. Without \`--data-dir\` it [reads whole](../export.md).
 All rows are first read in one transaction into a temporary file, so a slow sink holds no lock, and a sink can write
-to the same database. A pattern selects no views. If it matches a virtual table, such as one of FTS5, name that table too, or exclude it.
+to the same database. If a pattern matches a virtual table, such as one of FTS5, name that table too, or exclude it.
 
 With \`--data-dir\`, it continues by [its cursor](../nightly-reference.md#tables). Each run scans the whole table for its
 types, and delivers only the new rows. Times are compared as text, so a column with several notations is refused.

@@ -7,7 +7,7 @@ import {
   whyWholeNeedsJob,
 } from "../../steps/options/job_target.ts";
 import type { Config, Finding, ReplicaOptions, SinkKind } from "../../steps/step.ts";
-import { template, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
+import { template } from "../../steps/options/template.ts";
 import type { TargetRules } from "../../steps/options/value_rule.ts";
 import { keyNames } from "../../steps/options/schema.ts";
 import type { ServerSettings } from "../../steps/options/server_settings.ts";
@@ -145,9 +145,5 @@ function readOptions(config: Config): ReplicaOptions {
   };
 }
 
-export const CHANGE_DETAILS: string =
-  `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks). A job can
-[replace the rows of a table](../copy-reference.md#a-target-that-has-data), or [those of a period](../periods.md#replacing-a-period).
-
-\`table\` can be \`\${record.metadata.table}\` or \`orders_\${record.json.year}\`; a value is part of one name.
-${TEMPLATE_DETAILS}`;
+export const SQL_SINK_DETAILS: string =
+  `The sink follows the rules for [rows](README.md#rows-in-sql-sinks) and [deletes](README.md#deletes-in-sql-sinks) of all SQL sinks.`;

@@ -38,9 +38,6 @@ export const FILE_NAME: ValueRule = {
   },
 };
 
-export const TEMPLATE_DETAILS =
-  "[A target per record](README.md#a-target-per-record) has the rules for these expressions.";
-
 type Slot = {
   readonly expression: string;
   readonly literals: string;

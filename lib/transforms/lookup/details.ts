@@ -21,18 +21,11 @@ steps:
   - flatten: {} # makes item_sku, item_name and item_price
 \`\`\`
 
-| Option                        | Description                                                                                   |
-| ----------------------------- | --------------------------------------------------------------------------------------------- |
-| \`url\`                         | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference |
-| \`username\`, \`password\`, \`tls\` | [login](README.md#logins) for \`postgres\` and \`mysql\`                                          |
-| \`path\`                        | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it     |
-| \`table\`                       | a table or view                                                                               |
-| \`query\`                       | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key     |
-| \`serverSettings\`              | whether a query or view runs in [the server's time zone](../export.md#time-zones), or in UTC  |
+\`table\` can be a view. A \`query\` returns \`column\` too, and has no condition for the key. [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md) also take a
+[login](README.md#logins) and [\`serverSettings\`](../export.md#time-zones). In a cluster, every node that runs the pipeline needs the file of \`sqlite\`.
 
 The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
-one, each statement scans the table, and with SQLite the node does nothing else meanwhile. The statement runs in a read-only transaction, so a query that
-writes, also through a function, blocks the stage.
+one, each statement scans the table, and with SQLite the node does nothing else meanwhile. A query that writes blocks the stage.
 
 Values keep their digits, and their [types](../types.md) for a sink, also through \`set\` and \`flatten\`. If \`into\` is a path with a dot, they
 keep only their digits. In SQLite, a value has the declared type of its column if it fits that.
@@ -41,16 +34,11 @@ their earlier values, with a warning: name them with \`set\`, as in \`item_name:
 
 The database compares a key with its column, by the column's type and collation:
 
-| Column                                             | Key                  | Result                             |
-| -------------------------------------------------- | -------------------- | ---------------------------------- |
-| an integer, 7                                      | \`7\`, \`7.0\`, \`"7"\`    | found                              |
-| an integer, 7 or 0                                 | \`"7abc"\`, \`"abc"\`    | a miss, also in MySQL              |
-| text, \`7\`                                          | \`7\`, \`7.0\`, \`"7"\`    | found; \`"007"\` is a miss           |
-| \`uuid\`, \`citext\`, or a collation that ignores case | in another case      | found                              |
-| \`char(n)\`, or a collation that pads                | with trailing blanks | found                              |
-| a date, an enum or any other type                  | no value of the type | a miss; a date must be ISO 8601    |
-| a time in SQLite, \`2026-03-01 12:00:00\`            | with \`T\` or \`.000\`   | found; with another offset, a miss |
-| without a type, in SQLite, 7                       | \`"7"\`                | a miss                             |
+- An integer 7 is found by \`7\`, \`7.0\` and \`"7"\`. \`"7abc"\` is a miss, also in MySQL.
+- The text \`7\` is found by the same keys, but not by \`"007"\`.
+- Letter case does not count for \`uuid\`, \`citext\` or a collation that ignores it. Trailing blanks do not count for \`char(n)\` or a collation that pads.
+- A key that is no value of the type is a miss. A date must be ISO 8601.
+- In SQLite, a time is also found with \`T\` or \`.000\`, but not with another offset. In a column without a type, \`"7"\` misses 7.
 
 If a key has several rows, or its row is larger than [a record](../limits.md), its records become dead letters, whatever
 \`missing\` is. To choose one row, give a query such as \`select distinct on (customer) * from addresses order by customer, since desc\`.
@@ -76,9 +64,8 @@ steps:
 | \`encoding\`                            | of answers that are not UTF-8, such as \`iso-8859-1\`        |
 | \`concurrency\`                         | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
 
-The step sends one request for each distinct URL and body of a batch that is not in the cache. It can repeat a request, so
-that must change nothing. Each value in the URL is percent-encoded, so it
-stays one segment. A null or empty value is a miss without a request, and one such as \`..\` is a dead letter.
+The step sends one request for each distinct URL and body that is not in the cache. It can repeat a request, so that must change nothing.
+Values in the URL are encoded as in the sink, but a null or empty one is a miss without a request.
 
 If \`headers\` sets a \`Content-Type\` other than JSON, a string in \`body\` is sent without quotes. With
 \`application/x-www-form-urlencoded\`, the fields of a map are encoded as a form.
@@ -119,11 +106,11 @@ Each node keeps the answers of a database or an API in memory. The cache never h
     LIMITS.lookupMissTtlMs / 1_000
   }s\`    | lifetime of a miss, at most \`ttl\`, so a new row can be missed for that long |
 
-\`describe pipeline\` and the [metrics](../metrics.md) count the records whose key was in the cache, and the others.
+\`describe pipeline\` and the [metrics](../metrics.md) count hits and misses.
 
 ## Outages, order and mirrors
 
-While a database or an API does not answer, the stage is blocked: no record passes without its answer, and none becomes a dead letter.
+While a database or an API does not answer, the stage is blocked.
 The cache gives no expired answer, but a record can wait with its answer for the rest of its batch. Records keep their order. A record that is delivered again, as after a crash, can get a newer answer.
 
 The answers of a batch are in memory together. If they have megabytes each, lower \`batch.maxRecords\` of the [step](../pipelines.md#steps).
@@ -131,7 +118,7 @@ The answers of a batch are in memory together. If they have megabytes each, lowe
 In a [mirror](../mirror.md), deletes, truncates and Kafka tombstones pass unchanged. A later change of the row that was looked up does not
 reach the target, and \`verify\` compares all columns but \`into\`. Set \`missing: null\`, or a row without a match is missing from the target.
 
-\`test\` and the web page never call a database or an API. [Give them the answers](../testing.md#lookups).
+\`test\` and the web page need [the answers of a database or an API](../testing.md#lookups).
 
 ## A file
 

@@ -48,18 +48,17 @@ export const DOWNLOAD = source({
   summary: "Reads one file or zip archive from a URL, in a job",
   details:
     `It is the source of [\`copy\`](../copy-reference.md#urls-and-zip-archives) for a URL, and runs only in [\`once\`](../once.md) without
-\`--data-dir\`. The whole file goes to a temporary file in \`$TMPDIR\` first, so a download that fails delivers no record. It can
-have any [format](file.md#formats), and a zip archive is detected.
+\`--data-dir\`. The whole file goes to a temporary file in \`$TMPDIR\` first, so a download that fails delivers no record.
 
 It follows the pages of an API: a \`Link\` header with \`rel="next"\`, or a URL beside \`items\` in a field such as \`next\`.
 JSON of up to 32 MiB is refused if it reports an error, or more items that no link leads to, as with \`has_more\` or \`total\`.
 [\`poll\`](poll.md) reads such pages by their cursor or number.
 
 The file has the last part of the URL's path as its name. If that has no known extension, the response gives the format.
-The charset of the response [does not count](../formats.md#encodings). If the server accepts no connection, or answers 408, 425, 429 or
+If the server accepts no connection, or answers 408, 425, 429 or
 502 to 504, the job waits for up to \`--timeout\`.
 
-Redirections are followed. Only the origin of \`url\`, its scheme, host and port, gets the headers and the login.
+Redirects are followed, but only the origin of \`url\` gets the headers and the login.
 \`HTTPS_PROXY\`, \`HTTP_PROXY\` and \`NO_PROXY\` apply.`,
   example: 'download: { url: "https://example.com/orders.csv", detectTypes: true }',
   shorthand: "url",

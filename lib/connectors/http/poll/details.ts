@@ -7,7 +7,7 @@ const KNOWN_ITEMS = groupDigits(HTTP_STEP_LIMITS.pollKnownItems);
 export const POLL_DETAILS: string =
   `Each item of the list is a record; an object in place of the list is one record. \`items\` goes through lists:
 \`edges.node\` is the node of every edge, and \`orders.lines\` every line of every order. A number is an index, as \`"1"\` for \`[{…}, […]]\`. In CSV and JSON lines, each row is
-an item, and one that cannot be read is a dead letter. With \`once\`, the source ends after one poll.
+an item, and one that cannot be read is a dead letter. A job ends after one poll.
 
 ## Pages
 
@@ -36,14 +36,14 @@ returns new items.
 | none of these                       | \`resume: false\`       | delivers all items again; see [dedupe](dedupe.md)  |
 
 Except with \`resume: false\`, only new and changed items are delivered. Only \`since\` and a delta link find a changed item on any page.
-Without \`order\`, a poll works as with \`oldest_first\`, and is blocked if the first page starts with a new item.
+Without \`order\`, a poll works as with \`oldest_first\`.
 
 With \`newest_first\` or \`since.field\`, equal items on two pages count as one item that has moved. The source remembers
 ${KNOWN_ITEMS} items, and warns if others can be delivered again. If you change \`url\` or \`body\`, it starts from the beginning
 with a warning, unless only a secret in them has changed.
 
 \`url\` and the strings of \`body\` can have \`\${…}\`: an [expression](../expressions.md) with \`since\` and \`now()\`, evaluated
-once per poll. Each poll then starts at the first page. \`\${"$"}{\` is a literal \`\${\`.
+once per poll. Each poll then starts at the first page.
 
 | \`since\`   | Meaning                                                                                            |
 | --------- | -------------------------------------------------------------------------------------------------- |
@@ -56,25 +56,23 @@ different page. With \`page\` alone, a page that may not have been full is reque
 
 ## Errors and rate limits
 
-| The API                                                  | Result                                                                                            |
-| -------------------------------------------------------- | ------------------------------------------------------------------------------------------------- |
-| cannot be reached, or responds with 5xx or 429           | the stage is blocked, and the request is repeated                                                 |
-| sends \`Retry-After\`, or \`X-RateLimit-Reset\` at its limit | no request before that time; \`once\` waits up to \`--timeout\`                                       |
-| refuses a cursor that has expired                        | with \`since\`, \`newest_first\` or a delta link, the poll starts again, with a warning; else blocked |
-| responds with another 4xx                                | blocked; \`once\` fails at once                                                                     |
-| responds with 200 and an error, or without a page        | blocked; \`once\` fails after three tries                                                           |
-| responds with items and an error, or with an empty body  | the same, unless \`trustResponse\` is true                                                          |
-| has \`more\` true, but no next page                        | blocked; \`once\` fails at once                                                                     |
-| has pages that circle, stay empty or exceed \`maxPages\`   | the same                                                                                          |
-| seems to have more, as by \`has_more\` or \`total\`          | the same, unless \`trustResponse\` is true                                                          |
+| The API                                                                                  | Result                                                                                            |
+| ---------------------------------------------------------------------------------------- | ------------------------------------------------------------------------------------------------- |
+| cannot be reached, or responds with 5xx or 429                                           | the stage is blocked, and the request is repeated                                                 |
+| sends \`Retry-After\`, or \`X-RateLimit-Reset\` at its limit                                 | no request before that time; \`once\` waits up to \`--timeout\`                                       |
+| refuses a cursor that has expired                                                        | with \`since\`, \`newest_first\` or a delta link, the poll starts again, with a warning; else blocked |
+| responds with another 4xx                                                                | blocked; \`once\` fails at once                                                                     |
+| has \`more\` true but no next page; has pages that circle, stay empty or exceed \`maxPages\` | the same                                                                                          |
+| seems to have more, as by \`has_more\` or \`total\`                                          | the same, unless \`trustResponse\` is true                                                          |
+| responds with 200 and an error, or without a page                                        | blocked; \`once\` fails after three tries                                                           |
+| responds with items and an error, or with an empty body                                  | the same, unless \`trustResponse\` is true                                                          |
 
-\`headers\`, \`body\`, the token of \`oauth2\` and the user of \`url\` go only to its own scheme, host and port, not to others that a next page or a
-redirect names. A response has a [size limit](../limits.md#http-sources). It is requested without compression, unless \`headers\` has
+Only the origin of \`url\` gets \`headers\`, \`body\` and the login. A response has a [size limit](../limits.md#http-sources), and is requested without compression, unless \`headers\` has
 \`Accept-Encoding\`.
 
 ## Examples
 
-Run one with \`conveyor-etl-router once -f github.yaml --data-dir state\`, or apply it. A variable for \`Authorization\` holds
+A variable for \`Authorization\` holds
 the whole header, such as \`Bearer …\`.
 
 ### GitHub
@@ -196,8 +194,6 @@ spec:
 \`\`\`
 
 ### GraphQL
-
-A connection with the oldest items first.
 
 \`\`\`yaml file=graphql.yaml
 apiVersion: conveyor.etl/v1

@@ -31,7 +31,7 @@ export const URL_DETAILS: string =
   `The URL is \`mysql://user:password@host:3306/database\`, also for MariaDB. Of several hosts, separated by commas, the first
 writable one is used. Its parameters are those of the \`mysql\` client: \`ssl-mode\`,
 \`ssl-ca\`, \`ssl-cert\`, \`ssl-key\`, \`socket\`, \`connect-timeout\`, and \`get-server-public-key=true\` to log in to MySQL
-without TLS. Its files must be in the working directory or \`steps.paths\`. Without \`ssl-mode\`, \`ssl-ca\` means \`verify_ca\`;
+without TLS. Without \`ssl-mode\`, \`ssl-ca\` means \`verify_ca\`;
 without both, [the address decides](../security.md#without-a-stated-mode).`;
 
 /** The options of `login` replace their parts of the URL. Errors contain no part of the password. */
