@@ -1,7 +1,7 @@
 // Writes the reference of commands into docs/commands.md. `deno task fix` runs it.
 
 import { fromFileUrl } from "@std/path";
-import type { CliCommand } from "../../lib/app/cli/command.ts";
+import { type CliCommand, PROGRAM } from "../../lib/app/cli/command.ts";
 import { COMMANDS } from "../../lib/app/cli/command_table.ts";
 import { CONNECTION_FLAGS } from "../../lib/app/cli/flags.ts";
 import { flagRow, usageOf } from "../../lib/app/cli/help.ts";
@@ -45,6 +45,19 @@ const GUIDES: Readonly<Record<string, string>> = {
   certs: "security.md#a-secure-node",
 };
 
+/** The guides of these commands say what their descriptions do. */
+const EXPLAINED_IN_GUIDE: readonly string[] = [
+  "new",
+  "schema",
+  "test",
+  "reread",
+  "cutover",
+  "tap",
+  "peek",
+  "refill",
+  "certs",
+];
+
 /** Returns the page with the current commands. */
 export function updateCommandsPage(page: string): string {
   const sections = {
@@ -60,27 +73,29 @@ export function updateCommandsPage(page: string): string {
 }
 
 function sectionOf(command: CliCommand): string {
-  const { name, summary, description } = command;
+  const { name, summary } = command;
+  const description = EXPLAINED_IN_GUIDE.includes(name) ? "" : command.description ?? "";
+  const usage = usageOf(command).replace(`${PROGRAM} `, "").replace(" [flags]", "");
   const { own = [], shared = [] } = Object.groupBy(
     flagRowsOf(command),
     (row) => SHARED_ROWS.some((it) => it.join() === row.join()) ? "shared" : "own",
   );
   const sharedNames = shared.map(([flag]) => `\`${flag.match(/--\S+/)}\``).join(", ");
   const choices = command.arguments.flatMap(({ name, choices = [] }) =>
-    choices.length < 2 || choices.every((it) => description?.includes(`\n  ${it} `))
+    choices.length < 2 || choices.every((it) => description.includes(`\n  ${it} `))
       ? []
       : `\`${name}\` is one of ${choices.map((it) => `\`${it}\``).join(", ")}.`
   );
   return [
     `## ${name}`,
-    `\`${usageOf(command)}\``,
+    ...usage === name ? [] : [`\`${usage}\``],
     `${escape(summary)}.`,
-    ...paragraphsOf(description ?? ""),
+    ...paragraphsOf(description),
     ...exitCodesOf(command),
     ...choices,
     ...own.length === 0 ? [] : [flagTable(own)],
     ...shared.length === 0 ? [] : [`[Shared flags](#shared-flags): ${sharedNames}`],
-    ...name in GUIDES ? [`[Examples](${GUIDES[name]})`] : [],
+    ...name in GUIDES ? [`[Guide](${GUIDES[name]})`] : [],
   ].join("\n\n");
 }
 
@@ -103,7 +118,9 @@ function paragraphsOf(text: string): string[] {
 }
 
 function flagRowsOf(command: CliCommand): [string, string][] {
-  return command.flags.filter((name) => name !== "server").map((name) => flagRow(name, command));
+  return [...new Set(command.flags)].filter((name) => name !== "server").map((name) =>
+    flagRow(name, command)
+  );
 }
 
 function flagTable(rows: readonly [string, string][]): string {

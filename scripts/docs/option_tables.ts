@@ -8,6 +8,9 @@ export const SHARED_PAGE = "options.md";
 
 const REQUIRED = "required";
 
+/** A step that has more options of a group names the few that it lacks. */
+const MAX_LISTED_OPTIONS = 9;
+
 type Row = readonly [name: string, value: string, byDefault: string, description: string];
 
 type Group = { readonly title: string; readonly rows: readonly Row[] };
@@ -29,8 +32,7 @@ const GROUPS: readonly (Group & { readonly steps: readonly StepKind[] })[] = [
 
 export function sharedPage(): string {
   const sections = [...GROUPS, LOGINS].map(({ title, rows }) => `## ${title}\n\n${tableOf(rows)}`);
-  const introduction =
-    "The page of each [step](README.md) names those of these options that it has.";
+  const introduction = "The page of each [step](README.md) says which of these options it has.";
   return `${["# Shared options", introduction, ...sections].join("\n\n")}\n`;
 }
 
@@ -55,7 +57,14 @@ export function optionsOf(step: StepKind): string[] {
     const names = byPlace.get(place)?.map((row) =>
       isOptional(row) ? row[0] : `${row[0]} (${REQUIRED})`
     );
-    return names === undefined ? [] : `- ${place.link}: ${names.join(", ")}`;
+    if (names === undefined) return [];
+    const lacking = place.rows.map(([name]) => name).filter((name) => !names.includes(name));
+    if (names.length <= MAX_LISTED_OPTIONS || lacking.length > names.length / 2) {
+      return `- ${place.link}: ${names.join(", ")}`;
+    }
+    const exceptions = lacking.filter((name) => !own?.some((row) => row[0] === name));
+    const but = exceptions.length === 0 ? "" : ` but ${exceptions.join(", ")}`;
+    return `- ${place.link}: all options${but}`;
   });
   return [
     ...(own === undefined ? [] : [tableOf(own)]),
@@ -129,7 +138,7 @@ function valueOf(schema: JsonSchema): string {
   }
   switch (type) {
     case "array":
-      return `list of ${valueOf(items as JsonSchema)}s`;
+      return `list of ${valueOf(items as JsonSchema)}s`.replace(/`s$/, "`");
     case "boolean":
       return "boolean";
     case "integer":

@@ -16,7 +16,7 @@ const LINE_WIDTH = 100;
 
 /** The parts of allowed values that the page explains once, or that need no words in a table. */
 const SAID_IN_INTRODUCTION =
-  /^(an integer from|one of|empty, or) |, such as [^;]*; port 0 selects a free port/g;
+  /^(an integer from|one of|empty, or) |the path of |, such as [^;]*; port 0 selects a free port/g;
 
 /** Returns the page with the current table. */
 export function updatePage(page: string): string {

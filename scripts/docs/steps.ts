@@ -53,8 +53,7 @@ function linkOf({ name, role }: StepKind): string {
 
 const INTRODUCTION = `# Built-in steps
 
-A node runs these steps itself: a pipeline needs no service for them. [Expressions](../expressions.md) are written in
-CEL: \`record.json\` is the payload, \`record.metadata\` its metadata.`;
+A node runs these steps itself: a pipeline needs no service for them. Many of their options take [expressions](../expressions.md).`;
 
 const LOCAL_STEPS = listNames(STEPS.filter(({ files }) => files?.isLocal), "disjunction");
 
@@ -71,7 +70,7 @@ const REFERENCES = `## Options that steps share
 \`maxBytes\` is a number of bytes, or a size such as \`10MB\` or \`1GiB\`.
 
 \`key\` is a field or a list of fields: \`id\`, \`[shop, id]\`. \`dedupe\`, \`lookup\` and \`kafka\` also take expressions, and paths such as
-\`customer.id\`; a field with the whole name precedes a path. There, put a name with symbols into a list: \`key: ["Price ($)"]\`.
+\`customer.id\`, unless the record has a field with that whole name. In these steps, put a name with symbols into a list: \`key: ["Price ($)"]\`.
 An item with \`record.\` is an expression; beside it, write \`record.json["Price ($)"]\`.
 
 ## Logins
@@ -82,18 +81,17 @@ and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credential
 
 ## Errors and warnings
 
-| Situation                                                 | Result                                                        |
-| --------------------------------------------------------- | ------------------------------------------------------------- |
-| a source cannot read a line, a message or a row           | a dead letter that names the place; the next one is read      |
-| a source finds that records are gone                      | a count or a warning                                          |
-| a sink refuses one record, and accepts the next           | a dead letter; the others are written once                    |
-| a sink refuses every record, or cannot be reached         | the stage is blocked until that is repaired                   |
-| another system takes more than 5 s to answer              | the stage says what it waits for, until the call's time limit |
-| a step names a field that was in no record                | a warning                                                     |
-| a stored pipeline has options that \`validate\` now refuses | the stage is blocked, and names the option                    |
+| Situation                                         | Result                                                   |
+| ------------------------------------------------- | -------------------------------------------------------- |
+| a source cannot read a line, a message or a row   | a dead letter that names the place; the next one is read |
+| a source finds that records are gone              | a count or a warning                                     |
+| a sink refuses one record, and accepts the next   | a dead letter; the others are written once               |
+| a sink refuses every record, or cannot be reached | the stage is blocked until that is repaired              |
+| another system takes more than 5 s to answer      | the stage says what it waits for                         |
+| a step names a field that was in no record        | a warning; in a job, at its end or after 10 s            |
+| the stored options of a step are invalid          | the stage is blocked, and names the option               |
 
-\`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample. A job warns of a missing
-field at its end or after 10 seconds, since a later record can have it.
+\`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample.
 
 ## Passwords and other secrets
 
@@ -125,8 +123,7 @@ A value is one name, or a part of one. In a \`path\` or \`prefix\`, a value with
 dead letter. Slashes in the expression itself make folders: \`\${formatTime(record.json.at, "%Y/%m/%d")}\`. For folders such as
 \`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).
 
-If one target refuses a record, the stage shows the reason and tries later records. Once another target accepts one,
-the refused record becomes a dead letter. While all targets refuse, the stage is blocked and no dead letters are created.
+A record that its target refuses becomes a dead letter once another target accepts one. While all targets refuse, the stage is blocked.
 
 ## Rows in SQL sinks
 

@@ -56,9 +56,13 @@ Deno.test("the page of a step describes each option, or links to a section that 
     const text = sectionOf(page, step.role) ?? files.get(page) ?? "";
     const lists = [...text.matchAll(/^- [\w ]*\[[\w ]+\]\((.*)#(.+)\): (.+)/gm)];
     for (const [name, { description }] of Object.entries(annotatedSchema(step).properties ?? {})) {
-      const [, file, anchor] = lists.find((it) => it[3]?.includes(`\`${name}\``)) ?? [];
-      const place = anchor === undefined ? text : sectionOf(file || page, anchor);
-      const row = place?.split("\n").find((line) => line.startsWith(`| \`${name}\` `));
+      // A list names the options that the step has, or after "all" those that it lacks.
+      const linked = lists
+        .filter(([, , , names = ""]) => names.startsWith("all") !== names.includes(`\`${name}\``))
+        .flatMap(([, file, anchor = ""]) => sectionOf(file || page, anchor) ?? []);
+      const row = [text, ...linked].join("\n").split("\n").find((line) =>
+        line.startsWith(`| \`${name}\` `)
+      );
       assert.ok(
         row?.includes(linkTemplates(description ?? "")),
         `${step.name} ${step.role}: ${name}`,

@@ -84,7 +84,7 @@ new one is started. Other programs may rename or remove the file, and several si
 
 ### Parquet and compressed files
 
-These, and lists of \`format: json\`, cannot be appended to, so each appears whole or not at all. Records are collected [as for S3](s3.md#when-records-are-delivered),
+These files, and lists of \`format: json\`, appear whole or not at all. Records are collected [as for S3](s3.md#when-records-are-delivered),
 by default up to 128 MB or for one minute. The first file has the name in \`path\`, and is never changed. Later files have the time in
 their names.
 
@@ -104,8 +104,7 @@ Each file starts with one header. A missing field counts as [null](../formats.md
 - **Without \`columns\`**, a new field becomes the last column. The sink then rewrites the file, with an empty value in
   earlier rows. A file of more than 64 MiB is rotated instead, with a warning.
 - **An existing file** keeps its delimiter, line ends and decimal comma, and a field goes to its column in any letter case.
-  The sink refuses UTF-16, a header that is not UTF-8, lines that end with CR alone, a \`delimiter\` that the file does not have, and characters outside
-  ASCII for a file that is not UTF-8. A job without a data directory also refuses a file that has none of its fields.
+  The sink refuses a file that it cannot continue, such as one in UTF-16.
 
 ### Dead letters
 

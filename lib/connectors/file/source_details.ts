@@ -43,18 +43,17 @@ restart continues at the offsets.
 
 ### Files that change
 
-With \`follow\`, see [Following logs](../logs.md). A job with \`--data-dir\` has [its own rules](../nightly-reference.md#files). On a node:
+[Logs](../logs.md) and [jobs with \`--data-dir\`](../nightly-reference.md#files) have their own rules. On a node:
 
-| Change                                 | Result                                                                               |
-| -------------------------------------- | ------------------------------------------------------------------------------------ |
-| lines are added                        | they are read                                                                        |
-| the last line has no line break        | it counts after 5 s without a change                                                 |
-| that line is continued later           | it is delivered again in full, with a warning                                        |
-| the file is overwritten                | it is read from the start with a warning, unless the part that was read is unchanged |
-| another file is moved to its place     | it is read from the start with a warning, also if it begins with the same lines      |
-| it is replaced by a copy with its time | reading continues, as after \`cp -p\` or a restore                                     |
+| Change                                 | Result                                                                                             |
+| -------------------------------------- | -------------------------------------------------------------------------------------------------- |
+| lines are added                        | they are read                                                                                      |
+| the last line has no line break        | it counts after 5 s without a change; if it is continued, it arrives again in full, with a warning |
+| the file is overwritten                | it is read from the start with a warning, unless the part that was read is unchanged               |
+| another file is moved to its place     | it is read from the start with a warning, also if it begins with the same lines                    |
+| it is replaced by a copy with its time | reading continues, as after \`cp -p\` or a restore                                                   |
 
-A file that is replaced, cut or removed before its end is read gets a [notice](../troubleshooting.md#input-that-has-vanished).
+A file that is replaced, cut or removed before its end gets a [notice](../troubleshooting.md#input-that-has-vanished).
 
 ### Files that are gone
 
@@ -62,7 +61,7 @@ The offset of a finished file is kept while the file matches the pattern. After 
 [\`retention.files_secs\`](../configuration.md), 7 days by default, and for at most ${
   groupDigits(RETENTION_LIMITS.gonePartitions)
 } files of a source.
-With \`exactlyOnce\`, only that number applies. A file that comes back later is read again. It gets a warning if it is older than the removal of a forgotten file.
+With \`exactlyOnce\`, only that number applies. A file that comes back later is read again.
 
 No file is forgotten while the folder is missing, cannot be listed, or is older than the file. An empty mount point
 that is created again counts as a removal.`;

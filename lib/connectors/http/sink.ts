@@ -10,21 +10,19 @@ export const HTTP_SINK = sink({
   details:
     `The payload is the body of the request. [Log stores](../log-stores.md) has recipes for bulk APIs.
 
-| Response                                      | Effect                                                                                               |
-| --------------------------------------------- | ---------------------------------------------------------------------------------------------------- |
-| 2xx                                           | the record is delivered, unless [the body refuses it](../log-stores.md#the-response)                 |
-| 400, 409, 413, 422                            | the record becomes a dead letter; a batch is halved first                                            |
-| 410, 415 and other 4xx                        | the same if other records succeed; else the stage waits                                              |
-| 500                                           | the record is retried; if [many in a row](../records.md#order-and-failures) get 500, the stage waits |
-| 401 to 405, 407, 408, 421, 425, 426, 429, 451 | the stage waits until the service accepts requests                                                   |
-| 3xx, 501 to 599, or none                      | the same                                                                                             |
+| Response                                                                | Effect                                                                                               |
+| ----------------------------------------------------------------------- | ---------------------------------------------------------------------------------------------------- |
+| 2xx                                                                     | the record is delivered, unless [the body refuses it](../log-stores.md#the-response)                 |
+| 400, 409, 413, 422                                                      | the record becomes a dead letter; a batch is halved first                                            |
+| 410, 415 and other 4xx                                                  | the same if other records succeed; else the stage waits                                              |
+| 500                                                                     | the record is retried; if [many in a row](../records.md#order-and-failures) get 500, the stage waits |
+| 401 to 405, 407, 408, 421, 425, 426, 429, 451; 3xx, 501 to 599, or none | the stage waits until the service accepts requests                                                   |
 
 With fewer than three waiting records, status 500 makes dead letters of them after their retries. To wait instead, set
 \`response: { success: true, retry: status == 500 }\`; a record that always gets 500 then blocks its partition.
 
 After an error with \`Retry-After\`, the node sends no request before that time, up to a
-[limit](../limits.md#requests-and-nodes). Redirects are not followed. With \`batch: json\`, a payload that is not JSON becomes a
-dead letter. With \`csv\` or \`parquet\`, each batch is [a file](../formats.md#writing). \`compression\` sets \`Content-Encoding\`.
+[limit](../limits.md#requests-and-nodes). Redirects are not followed. With \`csv\` or \`parquet\`, each batch is [a file](../formats.md#writing). \`compression\` sets \`Content-Encoding\`.
 
 If the same record gets no response twice (a closed connection, or \`timeout\`), the sink sends \`OPTIONS\` before
 each further attempt. If the service answers that but not the record, it counts as status 500.

@@ -116,10 +116,7 @@ client closes the connection.
 A node that is starting or stopping answers 503 too, with \`Retry-After\`.
 Status 404 means that no enabled pipeline has the path.
 
-A request waits until there is room for all its records. Only one that could never fit is accepted in parts, so its retry needs a key. Later requests wait behind it,
-unless the pipeline has finished nothing for ${
-    RECORD_LIMITS.postTurnMs / 1_000
-  } s. After status 503, a retry as \`Retry-After\` asks has the same turn.
+A request waits until there is room for all its records. Only one that could never fit is accepted in parts, so its retry needs a key.
 [Limits](../limits.md#http-sources) has the maximum sizes.`,
   example: "http: { token: { env: ORDERS_TOKEN } }",
   secrets: /^(token|signature\.(secret|previousSecret))$/,

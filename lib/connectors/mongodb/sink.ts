@@ -15,8 +15,7 @@ A record is delivered when a majority of the replica set has it.
 
 ## Inserts
 
-Without \`key\`, each record is inserted. One without an \`_id\` gets an ObjectId that is made of its id, payload and ingestion time.
-These ids sort by the second of that time. A retry has the same \`_id\`, so it adds no document; a warning counts such records.
+Without \`key\`, each record is inserted. One without an \`_id\` gets an ObjectId with its ingestion time. A retry has the same \`_id\`, so it adds no document.
 
 A record can be inserted again if its source reads it again, as after a crash or in a second run of a job. To prevent that, set \`key\`.
 Equal outputs of a service for one record count as one if a restart or over 10,000 inserts lie between them.
@@ -27,14 +26,9 @@ A time series has no unique \`_id\`, so there a retry can add documents, with a 
 The URLs of Atlas, Cosmos DB and DocumentDB need \`database\`; the sink is not tested against those services.
 Without \`tls\` or \`mongodb+srv:\`, [the address decides](../security.md#without-a-stated-mode) on TLS.
 
-| Parameters                                                                                    | Rule                                         |
-| --------------------------------------------------------------------------------------------- | -------------------------------------------- |
-| \`replicaSet\`, \`authSource\`, \`tls\`, \`retryWrites\`, \`appName\`, most timeouts and the pool sizes | passed to the driver                         |
-| \`w\`, \`journal\`, \`compressors\`                                                                 | only \`majority\`, \`true\` and \`zlib\`           |
-| \`authMechanism\`                                                                               | only for a password or a certificate         |
-| \`readPreference\` and other settings for reads                                                 | ignored                                      |
-| \`tlsCAFile\`                                                                                   | needs the option \`tls.ca\`, which replaces it |
-| others that weaken acks, or read files or credentials                                         | an error that names the parameter            |
+\`replicaSet\`, \`authSource\`, \`tls\`, \`retryWrites\`, \`appName\`, most timeouts and the pool sizes go to the driver. Settings for reads are ignored.
+A parameter that weakens acks, or reads files or credentials, is an error; write \`tls.ca\` for \`tlsCAFile\`. \`compressors\` can only be
+\`zlib\`, and \`authMechanism\` one for a password or a certificate.
 
 ## Types
 
@@ -73,7 +67,7 @@ than in the first ${MONGODB_LIMITS.sampledKeys} documents, and if a field with a
 
 With \`deletes: true\`, a collection follows [\`postgres_changes\`](postgres_changes.md) or [\`mysql_changes\`](mysql_changes.md). For
 several tables, set \`collection: \${record.metadata.table}\`. A delete or a Kafka tombstone removes its document, and a truncate
-all documents of the collection. With \`key\` alone, these are dead letters. An update keeps the large values that it leaves out.
+all documents of the collection. With \`key\` alone, these are dead letters. An update keeps the large values that it lacks.
 \`verify\` and \`cutover\` do not work with this sink.
 
 ## Refused documents

@@ -34,15 +34,14 @@ vacuum do not. A time in whole seconds is read when its second has passed.
 
 Both tables below are for a node. Jobs have [their own rules](../nightly-reference.md#tables).
 
-| Situation                                                                                  | Result                                                                                                            |
-| ------------------------------------------------------------------------------------------ | ----------------------------------------------------------------------------------------------------------------- |
-| a cursor column is null                                                                    | blocked until it has a value, or a query leaves the row out                                                       |
-| a time in the future                                                                       | with \`follow\`, the row is read at that time; a warning                                                            |
-| a key of text or UUIDs without \`cursor\`, a sequence with \`cache\`, two times as the cursor  | blocked, since rows would be missed                                                                               |
-| a standby server                                                                           | blocked, unless a time cursor has an \`overlap\`                                                                    |
-| \`truncate … restart identity\`                                                              | the table is read from its start; if it has already regrown to the position and a sink has no key, only a warning |
-| another \`table\`, other cursor columns                                                      | blocked until they are changed back or the offsets are deleted                                                    |
-| an edited query, a table of the same name that was created again or is in another database | all rows again if the sinks have a key; otherwise reading continues at the position, with a warning               |
+| Situation                                                                                     | Result                                                                                                            |
+| --------------------------------------------------------------------------------------------- | ----------------------------------------------------------------------------------------------------------------- |
+| the cursor has nulls, has two times, is a key of text or UUIDs, or is a sequence with \`cache\` | blocked, since rows would be missed                                                                               |
+| a standby server                                                                              | blocked, unless a time cursor has an \`overlap\`                                                                    |
+| a time in the future                                                                          | with \`follow\`, the row is read at that time; a warning                                                            |
+| \`truncate … restart identity\`                                                                 | the table is read from its start; if it has already regrown to the position and a sink has no key, only a warning |
+| another \`table\`, other cursor columns                                                         | blocked until they are changed back or the offsets are deleted                                                    |
+| an edited query, a table of the same name that was created again or is in another database    | all rows again if the sinks have a key; otherwise reading continues at the position, with a warning               |
 
 A node also notices the following, usually within ten polls. It reads rows again only if all sinks have a \`key\` and there is no \`dedupe\`.
 

@@ -80,9 +80,7 @@ An object that is truncated, archived or in another format becomes a dead letter
 
 A slow upload can appear with an older time, and is still found. If many
 appear that late at once, a warning counts those that are missed.
-If a burst has more than ${S3_LIMITS.knownObjects} objects, the rest waits for ${
-      S3_LIMITS.settleMs / 1_000
-    } s.
+In a burst of thousands of objects, some wait for ${S3_LIMITS.settleMs / 1_000} s.
 
 A listing costs one request per 1,000 objects below the prefix, finished or not. The source waits a second per request
 before the next listing, so new objects among 1,000,000 are found within 20 minutes. Move finished objects away to shorten that.`,

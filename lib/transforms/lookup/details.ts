@@ -4,32 +4,21 @@ const LIMITS = STEP_LIMITS;
 
 /** The page of `lookup`, below the table of its options. */
 export const DETAILS: string =
-  `Give one of \`file\`, \`postgres\`, \`mysql\`, \`sqlite\` and \`http\`. For a key of several columns, write two lists:
-\`column: [country, zip]\` and \`key: [country, zip]\`. A null key is a miss. A record that lacks the
+  `Give one of \`file\`, \`postgres\`, \`mysql\`, \`sqlite\` and \`http\`. In a cluster, every node that runs the pipeline needs its file or SQLite database.
+ A null key is a miss. A record that lacks the
 key's field becomes a dead letter; to make that a miss, write \`key: 'has(record.json.customer) ? record.json.customer : null'\`.
 
 ## A database
 
-\`\`\`yaml
-steps:
-  - lookup:
-      sqlite: { path: shop.db, query: "select sku, name, price from items where is_active" }
-      column: sku
-      key: sku
-      into: item
-      missing: null
-  - flatten: {} # makes item_sku, item_name and item_price
-\`\`\`
-
 \`table\` can be a view. A \`query\` returns \`column\` too, and has no condition for the key. [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md) also take a
-[login](README.md#logins) and [\`serverSettings\`](../export.md#time-zones). In a cluster, every node that runs the pipeline needs the file of \`sqlite\`.
+[login](README.md#logins) and [\`serverSettings\`](../export.md#time-zones).
 
 The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
 one, each statement scans the table, and with SQLite the node does nothing else meanwhile. A query that writes blocks the stage.
 
 Values keep their digits, and their [types](../types.md) for a sink, also through \`set\` and \`flatten\`. If \`into\` is a path with a dot, they
 keep only their digits. In SQLite, a value has the declared type of its column if it fits that.
-For a miss, \`flatten\` gives null for each column of a database, or of a file's first row. The fields of an API are not known, so a sink with a \`key\` keeps
+For a miss, [\`flatten\`](flatten.md) gives null for each column of a database, or of a file's first row. The fields of an API are not known, so a sink with a \`key\` keeps
 their earlier values, with a warning: name them with \`set\`, as in \`item_name: record.json.item.?name.orValue(null)\`.
 
 The database compares a key with its column, by the column's type and collation:
@@ -81,7 +70,7 @@ If \`headers\` sets a \`Content-Type\` other than JSON, a string in \`body\` is 
 | 500                                             | the record is retried if the service still answers another URL; else the stage waits |
 | 301, 302, 303, 307, 308                         | followed; another origin gets no headers, body, password or token                    |
 
-To learn whether the service still answers, the step repeats its last successful request, and then the failed one, up to twice.
+To learn whether the service still answers, the step repeats its last successful request.
 Until a request has succeeded, such a failure blocks the stage.
 
 A GraphQL response with \`errors\` counts as a 500, also if it has some values, unless all errors say "not found".
@@ -133,6 +122,5 @@ rows have its key, a record becomes a dead letter. In a JSON table, a column can
 
 The table is kept in memory, where it takes about the size of its CSV file plus 20 bytes per row. When the file
 changes, it is read again before the next batch. Replace it by renaming a new file to its name: a file that is
-written in place counts as complete after ${LIMITS.lookupRestMs} ms without a change. While the file is missing, is empty, has an
-invalid row or does not fit in the node's memory, the stage is blocked. In a cluster, every node that runs the
-pipeline needs the file.`;
+written in place counts as complete after ${LIMITS.lookupRestMs} ms without a change. While the file is missing, empty,
+invalid or too large for the memory, the stage is blocked.`;
