@@ -55,7 +55,6 @@ const EXPLAINED_IN_GUIDE: readonly string[] = [
   "tap",
   "peek",
   "refill",
-  "certs",
 ];
 
 /** Returns the page with the current commands. */

@@ -105,7 +105,8 @@ token: { file: secrets/token } # the content of a file on the node
 
 A password that is written into a manifest is refused. So is a value of 16 or more characters with a digit, under a name such as \`key\`
 or \`token\` in a URL, header or body. Variables named
-\`CONVEYOR_*\` cannot be read. [Security](../security.md#secrets-of-pipelines) covers rotation and redaction.
+\`CONVEYOR_*\` cannot be read. A replaced file takes effect within seconds.
+[Security](../security.md#secrets-of-pipelines) covers rotation and redaction.
 In a job, [\`\${env.NAME}\`](../periods.md#variables) puts a variable that is no secret into a part of an option.
 
 ## Files

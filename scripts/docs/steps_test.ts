@@ -60,13 +60,10 @@ Deno.test("the page of a step describes each option, or links to a section that 
       const linked = lists
         .filter(([, , , names = ""]) => names.startsWith("all") !== names.includes(`\`${name}\``))
         .flatMap(([, file, anchor = ""]) => sectionOf(file || page, anchor) ?? []);
-      const row = [text, ...linked].join("\n").split("\n").find((line) =>
-        line.startsWith(`| \`${name}\` `)
+      const hasRow = [text, ...linked].join("\n").split("\n").some((line) =>
+        line.startsWith(`| \`${name}\` `) && line.includes(linkTemplates(description ?? ""))
       );
-      assert.ok(
-        row?.includes(linkTemplates(description ?? "")),
-        `${step.name} ${step.role}: ${name}`,
-      );
+      assert.ok(hasRow, `${step.name} ${step.role}: ${name}`);
     }
   }
 });

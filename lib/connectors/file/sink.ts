@@ -97,7 +97,7 @@ columns that the source knows and those in \`types\`; DuckDB refuses a Parquet f
 
 ### CSV
 
-Each file starts with one header. A missing field counts as [null](../formats.md#writing). Lists and objects are written as JSON.
+Each file starts with one header. Null and missing fields are empty, and an empty string is \`""\`. Lists and objects are written as JSON.
 
 - **With \`columns\`**, other fields are left out. A column that no record has causes a warning, and an existing file with
   another header blocks the stage. Set \`columns\` if another program follows the file.

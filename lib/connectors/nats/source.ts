@@ -13,7 +13,7 @@ metadata; commas join the values of a repeated one. A message with a header that
 One node reads the stream, in order. The source needs
 NATS 2.9. Its user must be allowed to publish to \`$JS.API.>\` and \`$JS.ACK.>\`, and to subscribe to \`_INBOX.>\`.
 
-**With \`consumer\`, the stream is a [work queue](../queues.md#nats)**. Without it, the stream is a log, and needs the
+**With \`consumer\`, the stream is a [work queue](../queues.md#nats)**, and can have any retention. Without it, the stream is a log, and needs the
 retention \`limits\`. The source then acknowledges nothing, and the cluster stores its offset.
 
 Source and sink try the servers of \`url\` in order. A URL can have a login, as in \`nats://USER:PASSWORD@HOST\` or \`nats://TOKEN@HOST\`.

@@ -5,7 +5,8 @@ const LIMITS = STEP_LIMITS;
 /** The page of `lookup`, below the table of its options. */
 export const DETAILS: string =
   `Give one of \`file\`, \`postgres\`, \`mysql\`, \`sqlite\` and \`http\`. In a cluster, every node that runs the pipeline needs its file or SQLite database.
- A null key is a miss. A record that lacks the
+
+A null key is a miss. A record that lacks the
 key's field becomes a dead letter; to make that a miss, write \`key: 'has(record.json.customer) ? record.json.customer : null'\`.
 
 ## A database

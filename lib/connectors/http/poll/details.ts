@@ -67,7 +67,7 @@ different page. With \`page\` alone, a page that may not have been full is reque
 | responds with 200 and an error, or without a page                                        | blocked; \`once\` fails after three tries                                                           |
 | responds with items and an error, or with an empty body                                  | the same, unless \`trustResponse\` is true                                                          |
 
-Only the origin of \`url\` gets \`headers\`, \`body\` and the login. A response has a [size limit](../limits.md#http-sources), and is requested without compression, unless \`headers\` has
+Only the origin of \`url\` gets \`headers\`, \`body\`, the login and the token of \`oauth2\`. A response has a [size limit](../limits.md#http-sources), and is requested without compression, unless \`headers\` has
 \`Accept-Encoding\`.
 
 ## Examples
