@@ -25,6 +25,7 @@ import { POSITIONS_FILE } from "./released_positions.ts";
 import { fillNode, readNode } from "./released_node.ts";
 import { fillProblems, PROBLEMS_ARCHIVE } from "./released_problems.ts";
 import { fillRecords, startBuiltInSource } from "./released_records.ts";
+import { fillSchedules, SCHEDULES_ARCHIVE } from "./released_schedules.ts";
 import { fillSources, SOURCES_ARCHIVE } from "./released_sources.ts";
 import { fillTypedRecords, TYPED_ARCHIVE } from "./released_types.ts";
 import { savePositions } from "./save_positions.ts";
@@ -119,6 +120,8 @@ if (isSince("0.8.0")) {
     (path, dir) => saveCopies(programIn(dir, checkout), path, "worker"),
   );
 }
+
+if (isSince("0.9.0")) await saveFolder(SCHEDULES_ARCHIVE, fillSchedules);
 
 await save(COPIES_ARCHIVE, (path, dir) => saveCopies(programIn(dir, checkout), path, "voter"));
 

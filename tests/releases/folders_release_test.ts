@@ -10,6 +10,7 @@ import { checkLoads, LOADS_ARCHIVE } from "./released_loads.ts";
 import { checkNights, NIGHTS_ARCHIVE } from "./released_nights.ts";
 import { checkOptions, OPTIONS_ARCHIVE } from "./released_options.ts";
 import { checkProblems, PROBLEMS_ARCHIVE } from "./released_problems.ts";
+import { checkSchedules, SCHEDULES_ARCHIVE } from "./released_schedules.ts";
 import { checkSources, SOURCES_ARCHIVE } from "./released_sources.ts";
 
 /** Registers a test for each release that has the archive. */
@@ -49,4 +50,14 @@ testArchive(
   PROBLEMS_ARCHIVE,
   "a backup keeps its losses and paused partitions",
   (program) => checkProblems(program, "backup"),
+);
+testArchive(
+  SCHEDULES_ARCHIVE,
+  "a data directory keeps its jobs, their history and state, and the keys of dedupe",
+  (program) => checkSchedules(program, "directory"),
+);
+testArchive(
+  SCHEDULES_ARCHIVE,
+  "a backup keeps its jobs, their history and state",
+  (program) => checkSchedules(program, "backup"),
 );

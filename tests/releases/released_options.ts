@@ -57,7 +57,7 @@ changes:
   sources:
     - postgres_changes: { ${POSTGRES}, tables: ["*"], exclude: sessions }
     - { id: other, mysql_changes: { ${MYSQL}, tables: [t] } }
-  sink: { postgres: { ${POSTGRES}, table: t } }
+  sink: { postgres: { ${POSTGRES}, table: t, deletes: false } }
 poll:
   source: { poll: { ${HTTP}, interval: 1m } }
   steps: [lookup: { http: { ${HTTP} }, into: user }]
@@ -80,9 +80,9 @@ export async function fillOptions(program: Program): Promise<void> {
 export async function checkOptions(program: Program): Promise<void> {
   const node = await TestNode.start({ dataDir: "data", program });
   try {
-    // The sink of this pipeline needs `deletes` now.
+    // In 0.8.0, the sink of this pipeline had no `deletes`, which it needs now.
     const all = (await Deno.readTextFile(join(program.cwd, "pipelines.yaml"))).split("\n---\n");
-    const valid = all.filter((it) => !it.includes("postgres_changes"));
+    const valid = all.filter((it) => !it.includes("postgres_changes") || it.includes('"deletes"'));
     await Deno.writeTextFile(join(program.cwd, "valid.yaml"), valid.join("\n---\n"));
     const lines = (await runOn(node, program, "apply", "-f", "valid.yaml")).trim().split("\n");
     for (const line of lines) assert.match(line, /^pipeline \w+ unchanged/);

@@ -1,0 +1,4 @@
+create table conveyor_cutover (pipeline text, kind text, name text, digest bytea, value text, PRIMARY KEY (pipeline, kind, name, digest));
+insert into conveyor_cutover select * from json_populate_record(null::conveyor_cutover, E'{"pipeline":"move","kind":"watch","name":"","digest":"\\\\x","value":""}');
+insert into conveyor_cutover select * from json_populate_record(null::conveyor_cutover, E'{"pipeline":"move","kind":"baseline","name":"public.t","digest":"\\\\x","value":"{\\"digest\\":\\"ovE2Ieidi4ITpvVM8yGZr8GwWCEmrNs0/WWwkCl7LtU=\\",\\"rows\\":3}"}');
+insert into conveyor_cutover select * from json_populate_record(null::conveyor_cutover, E'{"pipeline":"move","kind":"key","name":"[\\"public\\",\\"t\\"]","digest":"\\\\x037c9214eef74cc3887f3a4f085b4e17d76280dafd273b0ee160c09c4ba1cfd4","value":"{\\"id\\":1}"}');
