@@ -57,6 +57,7 @@ steps:
   - set:
       _id: '{"$oid": record.json._id}'
       seen: '{"$date": now()}'
+      time: '{"$date": record.json.time}'
       price: '{"$numberDouble": record.json.price}'
 \`\`\`
 
