@@ -30,8 +30,10 @@ export const OPERATION_COMMANDS: readonly CliCommand[] = OPERATIONS.flatMap((row
       ...Object.values(command.arguments).map((name = "") => ({ name, isRequired: true })),
     ],
     flags: [
-      ...subcommands.flatMap((it) => it.kind === "action" ? Object.values(it.flags ?? {}) : [])
-        .flatMap((flag) => flag ?? []),
+      ...new Set(
+        subcommands.flatMap((it) => it.kind === "action" ? Object.values(it.flags ?? {}) : [])
+          .flatMap((flag) => flag ?? []),
+      ),
       "output",
       "server",
     ],

@@ -31,6 +31,10 @@ Deno.test("help is available for the program, for run and for each command", asy
   assert.deepEqual(await run(["help", "apply"]), await run(["apply", "--help"]));
 });
 
+Deno.test("no command lists a flag twice", () => {
+  for (const { name, flags } of COMMANDS) assert.deepEqual(flags, [...new Set(flags)], name);
+});
+
 Deno.test("an unknown command suggests a similar one", () => {
   assert.deepEqual(selectProgram(["aply", "-f", "x"]), {
     kind: "unknown",
