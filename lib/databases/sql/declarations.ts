@@ -14,8 +14,6 @@ export const ALLOWED_CHANGES = [
   "none",
 ] as const;
 
-export type AllowedChange = typeof ALLOWED_CHANGES[number];
-
 export type ConvertOption = Readonly<Record<string, string>>;
 
 export function convertOption(conversion: z.ZodType<string>): z.ZodType<Record<string, string>> {
