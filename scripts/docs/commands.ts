@@ -24,13 +24,14 @@ const GUIDES: Readonly<Record<string, string>> = {
   validate: "pipelines.md",
   schema: "testing.md#completion-in-your-editor",
   test: "testing.md",
-  copy: "copy.md",
+  copy: "copy-reference.md",
   once: "once.md",
   call: "control-plane.md",
   register: "register.md",
   run: "jobs.md",
   pause: "pipelines.md#editing-a-pipeline",
   resume: "pipelines.md#editing-a-pipeline",
+  dismiss: "alerts.md",
   reread: "mirror.md#reading-a-table-again",
   verify: "mirror.md#verifying",
   cutover: "move.md#cutting-over",
@@ -43,18 +44,32 @@ const GUIDES: Readonly<Record<string, string>> = {
   restore: "backup.md#restore-a-cluster",
   refill: "cluster.md#a-node-with-a-bad-disk",
   certs: "security.md#a-secure-node",
+  health: "metrics.md",
 };
 
 /** The guides of these commands say what their descriptions do. */
 const EXPLAINED_IN_GUIDE: readonly string[] = [
   "new",
+  "validate",
   "schema",
   "test",
+  "copy",
+  "once",
+  "register",
+  "run",
+  "pause",
+  "dismiss",
   "reread",
   "cutover",
   "tap",
   "peek",
+  "cluster",
+  "token",
+  "backup",
+  "restore",
   "refill",
+  "certs",
+  "health",
 ];
 
 /** Returns the page with the current commands. */

@@ -18,6 +18,28 @@ const LINE_WIDTH = 100;
 const SAID_IN_INTRODUCTION =
   /^(an integer from|one of|empty, or) |the path of |, such as [^;]*; port 0 selects a free port/g;
 
+/** The guides that say what the details of these settings do. The settings file keeps the details. */
+const GUIDES: Readonly<Record<string, string>> = {
+  "node.pipelines_dir": "pipelines.md#directories-of-manifests",
+  "records.max_dead_letter_bytes": "records.md#dead-letters",
+  "records.max_dead_letters_in_a_row": "records.md#dead-letters-in-a-row",
+  "jobs.max_runs": "jobs.md#where-a-run-happens",
+  "grpc.max_unread_bytes": "services.md#a-client-that-does-not-read",
+  "http.hostnames": "http-api.md#signing-in",
+  "dns.allowed_networks": "discovery.md#other-hosts",
+  "dns.allow_stale": "discovery.md#dns",
+  "security.admin_token_file": "security.md#tokens-and-roles",
+  "security.insecure": "security.md",
+  "steps.paths": "security.md#what-a-pipeline-can-reach",
+  "steps.listen": "steps/socket.md",
+  "limits.max_state_bytes": "operations.md#the-size-of-the-state",
+  "limits.memory_threshold": "limits.md#memory",
+  "retention.files_secs": "steps/file.md#files-that-are-gone",
+  "alerts.url": "alerts.md#get-notified",
+  "alerts.format": "alerts.md#receivers",
+  "alerts.heartbeat_url": "alerts.md#get-notified",
+};
+
 /** Returns the page with the current table. */
 export function updatePage(page: string): string {
   return replaceSection(page, "settings", settingsTable());
@@ -31,10 +53,15 @@ function settingsTable(): string {
       group.flatMap(namesOf).map((name) => `\`${name}\``).join(", "),
       setting.default === undefined ? "required" : `\`${toYaml(setting.default)}\``,
       setting.allowed.replaceAll(SAID_IN_INTRODUCTION, ""),
-      group.length > 1 ? `Replace these files for ${portOf(setting)}.` : describe(setting),
+      group.length > 1 ? `Replace these files for ${portOf(setting)}.` : summarize(setting),
     ])
   );
   return markdownTable(["Setting and flag", "Default", "Allowed values", "Description"], rows);
+}
+
+function summarize(setting: Setting): string {
+  const guide = GUIDES[setting.path];
+  return guide === undefined ? describe(setting) : `${setting.description}. [Guide](${guide})`;
 }
 
 function portOf({ description }: Setting): string | undefined {
