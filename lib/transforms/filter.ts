@@ -16,8 +16,7 @@ export const FILTER = transform({
 A [mirror](../mirror.md) has only the rows that pass, unless \`deletes\` is false. An \`update\` or \`read\` that does not pass becomes a
 \`delete\` of its key. Deletes and truncates pass without a guard; in a table without a key, a delete is filtered as its
 row was. If an update lacks large values, the source reads its row again, which needs PostgreSQL 14;
-\`alter table TABLE replica identity full\` avoids that. After an edit of \`where\`, \`apply\` asks you to run \`reread\`. \`verify\` cannot compare a
-table behind a filter.`,
+\`alter table TABLE replica identity full\` avoids that. After an edit of \`where\`, \`apply\` asks you to run \`reread\`.`,
   example: `filter: record.json.status != "cancelled"`,
   shorthand: "where",
   options: z.strictObject({

@@ -22,8 +22,8 @@ export const KEEP = transform({
   summary: "Removes all fields of the JSON payload but the named ones",
   details:
     "The fields stay in the order of the record, and those that it does not have are ignored. " +
-    "A path goes through lists: `items.sku` keeps only the `sku` of every item. `test` and `describe` " +
-    "warn of a field that was in no record. While no record has had a field, one with nearly the same name, such as " +
+    "A path goes through lists: `items.sku` keeps only the `sku` of every item. " +
+    "While no record has had a field, one with nearly the same name, such as " +
     "`amount` for `ammount`, is a dead letter.",
   example: "keep: [id, net, customer.country]",
   shorthand: "fields",

@@ -23,8 +23,7 @@ export const MASK = transform({
   summary: "Hides personal data in fields of the JSON payload",
   details:
     `\`stars\` replaces every character by \`*\`, except the last \`keep\` ones; a value with fewer than twice as many
-characters keeps none. \`hash\` replaces the value by its HMAC-SHA256 in hex, so that equal values stay equal and
-can still be joined. Null stays null. Numbers, lists and maps are masked as their JSON text.
+characters keeps none. \`hash\` replaces the value by its HMAC-SHA256 in hex. Null stays null. Numbers, lists and maps are masked as their JSON text.
 
 A path goes through lists: \`contacts.email\` masks the email of every contact. [Masking](../masking.md) says how the
 names are checked.`,

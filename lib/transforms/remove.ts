@@ -11,8 +11,7 @@ export const REMOVE = transform({
   name: "remove",
   summary: "Removes fields of the JSON payload",
   details:
-    `A path goes through lists: \`items.price\` removes the price of every item. A record can lack a field, but is a dead
-letter if it has one with a [similar name](../masking.md#similar-names) in its place.`,
+    `A path goes through lists: \`items.price\` removes the price of every item. [Masking](../masking.md#fields) says how the names are checked.`,
   example: "remove: [card, customer.phone]",
   shorthand: "fields",
   options: z.strictObject({

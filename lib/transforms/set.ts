@@ -25,8 +25,7 @@ A YAML list or map is a literal, whose items are not evaluated. Write one with e
 The key \`.\` replaces the whole payload:
 \`".": '{"id": record.json.id}'\`. Other keys are set in the new one.
 
-[Numbers](../expressions.md#numbers-and-their-digits) keep their digits, also in a calculation. A field that is a plain copy, such as
-\`total: record.json.order.sum\`, keeps its [type](../types.md) too.`,
+[Numbers](../expressions.md#numbers-and-their-digits) keep their digits, and a copied field keeps its [type](../types.md).`,
   example: `set:
   gross: round(record.json.net * 1.19, 2)
   customer.name: record.json.first + " " + record.json.last`,

@@ -33,8 +33,7 @@ export const SPLIT = transform({
     `The items become the payloads. Fields of the record itself are gone, unless \`set\` adds them
 to each item; its expressions see the record as it was. \`field: .\` splits a payload that is a list.
 
-A path goes through lists: \`orders.items\` gives the items of all orders. An empty list drops the record.
-Items and copied fields keep their digits and [types](../types.md).`,
+A path goes through lists: \`orders.items\` gives the items of all orders. An empty list drops the record.`,
   example: `split:
   field: items
   set: { order_id: record.json.id }`,

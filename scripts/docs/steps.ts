@@ -53,7 +53,7 @@ function linkOf({ name, role }: StepKind): string {
 
 const INTRODUCTION = `# Built-in steps
 
-A node runs these steps itself: a pipeline needs no service for them. Many of their options take [expressions](../expressions.md).`;
+A node runs these steps itself. Many of their options take [expressions](../expressions.md).`;
 
 const LOCAL_STEPS = listNames(STEPS.filter(({ files }) => files?.isLocal), "disjunction");
 
@@ -84,14 +84,11 @@ and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credential
 | Situation                                         | Result                                                   |
 | ------------------------------------------------- | -------------------------------------------------------- |
 | a source cannot read a line, a message or a row   | a dead letter that names the place; the next one is read |
-| a source finds that records are gone              | a count or a warning                                     |
 | a sink refuses one record, and accepts the next   | a dead letter; the others are written once               |
 | a sink refuses every record, or cannot be reached | the stage is blocked until that is repaired              |
 | another system takes more than 5 s to answer      | the stage says what it waits for                         |
 | a step names a field that was in no record        | a warning; in a job, at its end or after 10 s            |
 | the stored options of a step are invalid          | the stage is blocked, and names the option               |
-
-\`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample.
 
 ## Passwords and other secrets
 
@@ -104,15 +101,13 @@ token: { file: secrets/token } # the content of a file on the node
 \`\`\`
 
 A password that is written into a manifest is refused. So is a value of 16 or more characters with a digit, under a name such as \`key\`
-or \`token\` in a URL, header or body. Variables named
-\`CONVEYOR_*\` cannot be read. A replaced file takes effect within seconds.
+or \`token\` in a URL, header or body. A replaced file takes effect within seconds.
 [Security](../security.md#secrets-of-pipelines) covers rotation and redaction.
 In a job, [\`\${env.NAME}\`](../periods.md#variables) puts a variable that is no secret into a part of an option.
 
 ## Files
 
-Steps, and the certificates in their URLs, use only [files](../security.md#what-a-pipeline-can-reach) below the working directory of the node or
-below \`steps.paths\`. In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_STEPS} names its \`node\`.
+Steps use only [the files that the node allows](../security.md#what-a-pipeline-can-reach). In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_STEPS} names its \`node\`.
 
 ## A target per record
 

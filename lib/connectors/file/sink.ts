@@ -76,8 +76,7 @@ export const FILE_SINK = sink({
   name: "file",
   summary: "Writes records to files, as JSON lines, JSON, CSV, Parquet or Excel",
   details:
-    `A record is delivered when its line is on disk. After a crash the last records may be written
-again. A line that the crash has cut is removed first, with a warning.
+    `A record is delivered when its line is on disk. A line that a crash has cut is removed first, with a warning.
 
 With \`maxBytes\` or \`every\`, the file is renamed, for example to \`orders-20261217T101500000Z.jsonl\`, and a
 new one is started. Other programs may rename or remove the file, and several sinks may share it.
@@ -104,7 +103,7 @@ Each file starts with one header. Null and missing fields are empty, and an empt
 - **Without \`columns\`**, a new field becomes the last column. The sink then rewrites the file, with an empty value in
   earlier rows. A file of more than 64 MiB is rotated instead, with a warning.
 - **An existing file** keeps its delimiter, line ends and decimal comma, and a field goes to its column in any letter case.
-  The sink refuses a file that it cannot continue, such as one in UTF-16.
+  One that cannot be continued, as in UTF-16, is refused.
 
 ### Dead letters
 
@@ -115,8 +114,7 @@ With \`reasons: false\`, \`columns\`, \`types\` or \`partitionBy\`, it writes on
 
 ### A file per value
 
-\`path: out/\${record.json.country}.jsonl\` follows the rules for [a target per record](README.md#a-target-per-record). A value is also a dead letter
-if it leads to a file that steps may not use, or that [the file system cannot keep apart](../paths.md#values-in-names) from another.
+\`path: out/\${record.json.country}.jsonl\` is [a target per record](README.md#a-target-per-record). A value is a dead letter if it leads to a file that steps may not use, or that [the file system cannot keep apart](../paths.md#values-in-names) from another.
 Beyond ${STEP_LIMITS.openTargets} files the sink continues and warns, since each costs a write to disk per batch.`,
   example: "file: { path: out/orders.jsonl, every: day, keep: 30 }",
   shorthand: "path",

@@ -6,7 +6,7 @@ export const FILE_SOURCE_DETAILS: string = `### Formats
 
 ${describeFormats()}
 
-Files can be compressed with gzip or zstd, and lines can end with LF, CRLF or CR. Empty lines are skipped. The
+Files can be [compressed](../formats.md#compression), and lines can end with LF, CRLF or CR. Empty lines are skipped. The
 metadata \`file\` and \`line\` say where a record starts, and \`array_item\` marks the items of an array.
 
 In CSV, a first line \`sep=;\` sets the delimiter. A column without a name becomes \`column_3\`, and the second
@@ -58,7 +58,7 @@ A file that is replaced, cut or removed before its end gets a [notice](../troubl
 ### Files that are gone
 
 The offset of a finished file is kept while the file matches the pattern. After its removal, it is kept for
-[\`retention.files_secs\`](../configuration.md), 7 days by default, and for at most ${
+[\`retention.files_secs\`](../configuration.md), and for at most ${
   groupDigits(RETENTION_LIMITS.gonePartitions)
 } files of a source.
 With \`exactlyOnce\`, only that number applies. A file that comes back later is read again.

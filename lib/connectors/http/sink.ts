@@ -7,8 +7,7 @@ import { URL_SEGMENT } from "./url_template.ts";
 export const HTTP_SINK = sink({
   name: "http",
   summary: "Sends records to a web service",
-  details:
-    `The payload is the body of the request. [Log stores](../log-stores.md) has recipes for bulk APIs.
+  details: `The payload is the body of the request.
 
 | Response                                                                | Effect                                                                                               |
 | ----------------------------------------------------------------------- | ---------------------------------------------------------------------------------------------------- |
@@ -22,7 +21,7 @@ With fewer than three waiting records, status 500 makes dead letters of them aft
 \`response: { success: true, retry: status == 500 }\`; a record that always gets 500 then blocks its partition.
 
 After an error with \`Retry-After\`, the node sends no request before that time, up to a
-[limit](../limits.md#requests-and-nodes). Redirects are not followed. With \`csv\` or \`parquet\`, each batch is [a file](../formats.md#writing). \`compression\` sets \`Content-Encoding\`.
+[limit](../limits.md#requests-and-nodes). Redirects are not followed. \`compression\` sets \`Content-Encoding\`.
 
 If the same record gets no response twice (a closed connection, or \`timeout\`), the sink sends \`OPTIONS\` before
 each further attempt. If the service answers that but not the record, it counts as status 500.
@@ -33,8 +32,8 @@ The requests of a partition are sent [in order](../records.md#order-and-failures
 With [\`\${…}\`](README.md#a-target-per-record) in \`url\`, each value is percent-encoded, so it stays one segment;
 one such as \`../x\` is a dead letter. Status 404 then counts like 410, and a batch has the records of one URL.
 A status that makes the stage wait counts as a refusal by its URL; 408, 425 and 501 to 599 only after ${
-      HTTP_STEP_LIMITS.failingUrlMs / 1_000
-    } s. Status 429 and \`Retry-After\` stop all URLs. Headers cannot have \`\${…}\`.
+    HTTP_STEP_LIMITS.failingUrlMs / 1_000
+  } s. Status 429 and \`Retry-After\` stop all URLs. Headers cannot have \`\${…}\`.
 
 ### Idempotency keys
 
@@ -43,7 +42,7 @@ branch, the URL and the body, as after a correction or with a new value of \`now
 applied again; for \`once\` without \`--data-dir\`, if the source has other options. Records without a number or key get none.
 
 The outcome of a request without a response, or with 500, 502 or 504, is unknown. A batch is then repeated with the same records, also
-after a stop and in the next job. A second 500 [halves](../log-stores.md#a-refused-batch) it.
+after a stop and in the next job. A second 500 halves it.
 
 With \`batch: none\`, a key depends on no other record. Any other batch with an unknown outcome can get new keys:
 

@@ -90,7 +90,6 @@ starts with neither \`{\` nor \`[\` is one record as it is.
 | ------------------------------------ | ----------------------------------------------------------------------- |
 | \`Content-Type: application/x-ndjson\` | every line is a record, also one that is a list                         |
 | \`Content-Type: text/plain\`           | text such as \`[10:00] started\` is one record                            |
-| \`charset\` in \`Content-Type\`          | text [other than JSON](../formats.md#encodings) is converted to UTF-8   |
 | \`Content-Encoding\`                   | \`gzip\`, \`deflate\`, \`br\` and \`zstd\` are unpacked; others get status 415  |
 | \`Idempotency-Key\`                    | a repeated request changes nothing, and \`duplicates\` counts its records |
 
@@ -103,8 +102,6 @@ With \`form: true\`, a URL-encoded or multipart form is one record with a string
 Files in a form are refused.
 
 Without \`token\` and \`signature\`, a node with authentication requires a token of the role \`source\` for the pipeline's id.
-
-Refused requests are a [problem](../alerts.md).
 
 The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two; the count includes duplicates. A request that cannot be
 stored within ${

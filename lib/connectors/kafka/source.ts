@@ -61,14 +61,14 @@ export const KAFKA_SOURCE = source({
 sequence number n + 1.
 
 The value becomes the payload, the key the key, headers metadata, and the timestamp the event time. Messages
-of aborted transactions are left out. A value with a header such as \`content-encoding: gzip\` is [unpacked](../queues.md#compressed-messages).
+of aborted transactions are left out. A [compressed value](../queues.md#compressed-messages) is unpacked.
 
 The cluster stores the offsets, and \`describe\` shows the lag. With \`group\`, \`kafka-consumer-groups.sh\` shows it too, but the source neither joins that group nor reads its offsets.
 
 With \`topics\`, \`record.type\` is the name of the topic, and \`record.partition % ${KAFKA_LIMITS.partitions}u\` its partition. Topics keep
 their offsets when the list changes, or when \`topic\` becomes a list.
 
-A message that is larger than a record becomes a dead letter. If retention deletes unread messages, a
+If retention deletes unread messages, a
 [notice](../troubleshooting.md#input-that-has-vanished) counts them. If the topic is created again, the source waits until you delete its offsets.
 
 A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. In JSON lines it becomes

@@ -39,7 +39,7 @@ export const MYSQL_CHANGES = source({
 Records are like those of [\`postgres_changes\`](postgres_changes.md), with the values that the \`mysql\` source gives. These parts differ:
 
 - Without a primary key, a unique index without nulls is the key. Without either, a \`delete\` has the whole row.
-- An \`update\` has all columns, also large ones. Virtual columns are always absent.
+- An \`update\` has all columns, also large ones.
 - \`schema\` is the database, and \`lsn\` the number of the log file and the offset in it.`,
   example: `mysql_changes:
   url: { env: DATABASE_URL }

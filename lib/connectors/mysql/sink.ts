@@ -41,7 +41,7 @@ Values are stored unchanged, whatever the server's settings. These records are d
 - A record that collides in a unique index with a row that has another key. Keys are compared exactly: with a collation
   that ignores case, \`"A"\` does not replace \`"a"\`.
 
-Times are in ISO 8601. A \`datetime\` gets one with an offset in UTC, and any other as it is. \`true\` and \`false\` are 1 and 0. A binary
+Times are in ISO 8601. \`true\` and \`false\` are 1 and 0. A binary
 column takes \`"\\\\x00ff"\` as hex.
 
 For a field without a [type](../types.md), \`create\` chooses among \`decimal(65,30)\`,

@@ -18,9 +18,8 @@ export const MYSQL_SOURCE = source({
   name: "mysql",
   summary: "Reads a MySQL or MariaDB table or query: new and changed rows, or all in a job",
   details:
-    `A row becomes a JSON object with its columns, and [their values as they are](../mysql.md#types). It is read as by the
-[\`postgres\` source](postgres.md#source), with the same rules for cursors. A whole read needs only the privilege \`select\`. A cursor also needs
-\`process\`, to see open transactions and a \`truncate\`. Deleted rows need [\`mysql_changes\`](mysql_changes.md) or [a sync](../sync.md).
+    `It works as the [\`postgres\` source](postgres.md#source) does, with [these types](../mysql.md#types). A cursor needs the privilege
+\`process\`, to see open transactions and a \`truncate\`.
 
 ${URL_DETAILS}`,
   example: `mysql:

@@ -53,8 +53,7 @@ The metadata \`unchanged\` lists the absent columns of an update, such as \`["no
 A changed key is a \`delete\` and an \`insert\`, and so is every update of a table without a primary key. Generated
 columns are absent unless the publication has them. The partitions of a table have its name.
 
-Without \`slot\` and \`publication\`, the source creates both, keeps the publication equal to its tables, and drops both
-when the pipeline is deleted. Named ones are created if they are missing at the first start, and never changed or
+Without \`slot\` and \`publication\`, the source creates and [drops](../mirror.md#the-slot) both, and keeps the publication equal to its tables. Named ones are created if they are missing at the first start, and never changed or
 dropped. With \`publication\`, the default and the patterns select among its tables. The column lists and row filters of a publication apply to the existing rows too.`,
   example: `postgres_changes:
   url: { env: DATABASE_URL }

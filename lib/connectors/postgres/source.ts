@@ -21,8 +21,8 @@ const OPTIONS = pollingOptions(
 export const POSTGRES_SOURCE = source({
   name: "postgres",
   summary: "Reads a PostgreSQL table or query: new and changed rows, or all in a job",
-  details: `A row becomes a JSON object with its columns. A job without \`--data-dir\`
-[reads a table, a query or several tables whole](../export.md), and needs no cursor.
+  details:
+    `A row becomes a JSON object. A job without \`--data-dir\` [reads all rows](../export.md), and needs no cursor.
 
 On a node and with \`--data-dir\`, rows are read in the order of the cursor columns, and then of the primary key. The cursor must rise with
 every row that is to be read: a serial id finds new rows, and \`updated_at\` also changed ones. Give it an index, or each batch scans the table.

@@ -14,7 +14,7 @@ table as JSON, and bytes that are not UTF-8 in base64. So do these properties: \
 \`amqp.messageId\`, \`amqp.correlationId\`, \`amqp.replyTo\`, \`amqp.type\`, \`amqp.appId\`, \`amqp.priority\` and \`amqp.timestamp\`.
 A [compressed body](../queues.md#compressed-messages) is unpacked. A header with an integer above 2^53 or invalid text can change, with a warning.
 
-A message that is larger than a record becomes a dead letter with its beginning. It is rejected, so the queue's dead-letter
+A message that is larger than a record is rejected, so the queue's dead-letter
 exchange gets all of it.
 
 Without a login, the user is \`guest\`. Without a path in \`url\`, the virtual host is \`/\`.`,

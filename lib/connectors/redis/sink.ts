@@ -13,7 +13,6 @@ is left out. A payload without such fields, as after [text](text.md), needs \`fi
 
 A record is delivered when Redis has answered. It survives a crash of Redis only with \`appendonly yes\` and \`appendfsync always\`.
 Redis gives each entry a new id, so a batch can arrive twice after a crash of the node, or with a warning after a lost answer.
-A server that is full or read-only blocks the stage.
 
 The value of a \`\${…}\` may have no colon or brace.`,
   example: `redis:

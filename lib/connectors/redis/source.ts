@@ -10,12 +10,11 @@ export const REDIS_SOURCE = source({
   details:
     `\`XADD orders * id 7 city Oslo\` becomes \`{"id":"7","city":"Oslo"}\`, with the time of its id as the event time. All values are
 strings, which [parse](parse.md) converts; a repeated name gets a list. With \`field\`, the payload is the value of that field, in
-any format. An entry becomes a dead letter if it is larger than a record, lacks \`field\`, or has another field that is not UTF-8.
+any format. An entry becomes a dead letter if it lacks \`field\`, or has another field that is not UTF-8.
 
-One node reads the stream, in order. The source needs Redis 7.
+The source needs Redis 7.
 
-**With \`group\`, the stream is a [work queue](../queues.md#redis).** Without it, the stream is a log: the source deletes nothing, and the
-cluster stores the id with the offset. That needs the commands \`XINFO\`, \`XRANGE\`, \`XREAD\`, \`MULTI\` and \`EXEC\`.
+**With \`group\`, the stream is a [work queue](../queues.md#redis).** Without it, the stream is a log: the source deletes nothing, and needs the commands \`XINFO\`, \`XRANGE\`, \`XREAD\`, \`MULTI\` and \`EXEC\`.
 
 Source and sink connect to one server, not to Sentinel or Redis Cluster.
 \`url\` can have the parameters \`protocol\`, \`decode_responses\`, \`ssl_cert_reqs=required\` and \`ssl_check_hostname=true\`, which have no effect.

@@ -53,8 +53,7 @@ with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. With it
 A job reads \`part-10\` after \`part-2\`. A node reads in the byte order of the keys, so pad such numbers with zeros there.
 
 Without \`follow\`, the source ends with the objects that are there, and its next start reads the new ones. A job with
-\`--data-dir\` continues by its [list of loads](../nightly-reference.md#files) instead. In a cluster, one node reads at a time. After a crash, reading continues
-inside the object, and the last records can be delivered again.
+\`--data-dir\` continues by its [list of loads](../nightly-reference.md#files) instead. After a crash, reading continues inside the object.
 
 **Keep an object until it is read.** A stopped source [cannot notice every removal](../guarantees.md#what-is-not-reported).
 
@@ -74,7 +73,7 @@ A directory bucket (S3 Express One Zone) needs \`region\` and \`s3express:Create
 
 An object that is truncated, archived or in another format becomes a dead letter with its key; store it again. In a job, it is a
 [bad file](../once.md#bad-files). An object that is removed or replaced before its end is read gets a
-[notice](../troubleshooting.md#input-that-has-vanished). Lines and headers are handled as by the [\`file\` source](file.md#formats).
+[notice](../troubleshooting.md#input-that-has-vanished).
 
 ### Many objects
 

@@ -30,7 +30,7 @@ export const SQLITE_SINK = sink({
   summary: "Writes records to a SQLite database, with nothing to install",
   details: `${SQL_SINK_DETAILS} Booleans are stored as 1 and 0.
 
-A number that fits neither a 64-bit integer nor a double is stored as text if \`create\` has made the column. In a key, \`1\` and \`"1"\` are the same.
+In a key, \`1\` and \`"1"\` are the same.
 
 If you rename a column that \`create\` has made, it is not created again. If the file is deleted or replaced, the sink
 opens the path again.`,

@@ -146,4 +146,4 @@ function readOptions(config: Config): ReplicaOptions {
 }
 
 export const SQL_SINK_DETAILS: string =
-  `The sink follows the rules for [rows](README.md#rows-in-sql-sinks) and [deletes](README.md#deletes-in-sql-sinks) of all SQL sinks.`;
+  `The rules for [rows](README.md#rows-in-sql-sinks) and [deletes](README.md#deletes-in-sql-sinks) apply.`;

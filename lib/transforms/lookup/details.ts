@@ -100,13 +100,13 @@ Each node keeps the answers of a database or an API in memory. The cache never h
 
 ## Outages, order and mirrors
 
-While a database or an API does not answer, the stage is blocked.
-The cache gives no expired answer, but a record can wait with its answer for the rest of its batch. Records keep their order. A record that is delivered again, as after a crash, can get a newer answer.
+An outage blocks the stage.
+The cache gives no expired answer, but a record can wait with its answer for the rest of its batch. A record that is delivered again, as after a crash, can get a newer answer.
 
 The answers of a batch are in memory together. If they have megabytes each, lower \`batch.maxRecords\` of the [step](../pipelines.md#steps).
 
 In a [mirror](../mirror.md), deletes, truncates and Kafka tombstones pass unchanged. A later change of the row that was looked up does not
-reach the target, and \`verify\` compares all columns but \`into\`. Set \`missing: null\`, or a row without a match is missing from the target.
+reach the target. Set \`missing: null\`, or a row without a match is missing from the target.
 
 \`test\` and the web page need [the answers of a database or an API](../testing.md#lookups).
 

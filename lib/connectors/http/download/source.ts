@@ -47,8 +47,7 @@ export const DOWNLOAD = source({
   name: "download",
   summary: "Reads one file or zip archive from a URL, in a job",
   details:
-    `It is the source of [\`copy\`](../copy-reference.md#urls-and-zip-archives) for a URL, and runs only in [\`once\`](../once.md) without
-\`--data-dir\`. The whole file goes to a temporary file in \`$TMPDIR\` first, so a download that fails delivers no record.
+    `It runs only in [\`copy\`](../copy-reference.md#urls-and-zip-archives) and [\`once\`](../once.md), without \`--data-dir\`. The whole file goes to \`$TMPDIR\` first, so a download that fails delivers no record.
 
 It follows the pages of an API: a \`Link\` header with \`rel="next"\`, or a URL beside \`items\` in a field such as \`next\`.
 JSON of up to 32 MiB is refused if it reports an error, or more items that no link leads to, as with \`has_more\` or \`total\`.
