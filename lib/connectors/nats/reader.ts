@@ -164,7 +164,7 @@ export class StreamReader {
     const text =
       `${count} messages of the stream ${stream} were deleted before they were read${doubt}; ` +
       "raise the stream's limits";
-    // The server forgets the subjects of deleted messages. A notice would fail a job that has lost nothing.
+    // The server forgets the subjects of deleted messages. A job in doubt still finishes, and exits with 4.
     await status.report(
       isCertain || !endsWithInput(mode)
         ? { kind: "vanished", key: `${stream} ${created} before ${first}`, text }
