@@ -125,6 +125,8 @@ export interface RecordFormat {
   readonly isInList?: (() => boolean) | undefined;
   /** Gets the last whole lines of the text, and finds those among them that can be a footer. */
   readonly findFooter?: ((lines: readonly string[]) => DoubtfulFooter | undefined) | undefined;
+  /** Returns how many of the `lines` of `skipFooter` are data; see `countDataRows`. Throws FileError. */
+  countDataLines?(above: readonly string[], lines: readonly string[]): number;
   /** Gets the text from its start, after `cut` has returned `NO_SCAN`. */
   scan?(parts: TextParts, isFinal: boolean): Promise<void>;
   /**

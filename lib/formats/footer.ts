@@ -10,15 +10,20 @@ export type Footer = {
 /** Spreadsheets write an empty row as delimiters. */
 const BLANK = new Set(new TextEncoder().encode(' \t,;|"\x1a'));
 
+export function hasValue(line: string): boolean {
+  return Iterator.from(line).some((char) => !BLANK.has(char.charCodeAt(0)));
+}
+
 /** Finds the last `count` lines that have a value. */
 export function findFooter(bytes: Buffer, count: number): Footer {
+  if (count === 0) return { start: bytes.length, count };
   let found = 0;
-  let hasValue = false;
+  let isFilled = false;
   for (let at = bytes.length - 1; at >= 0; at--) {
     const byte = bytes[at] as number;
-    if (byte !== 0x0a && byte !== 0x0d) hasValue ||= !BLANK.has(byte);
-    else if (hasValue && ++found === count) return { start: at + 1, count };
-    else hasValue = false;
+    if (byte !== 0x0a && byte !== 0x0d) isFilled ||= !BLANK.has(byte);
+    else if (isFilled && ++found === count) return { start: at + 1, count };
+    else isFilled = false;
   }
-  return { start: 0, count: found + (hasValue ? 1 : 0) };
+  return { start: 0, count: found + (isFilled ? 1 : 0) };
 }

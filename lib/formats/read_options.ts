@@ -62,6 +62,8 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly skipRows?: number;
   /** Lines with a value at its end that are ignored. */
   readonly skipFooter?: number | undefined;
+  /** Whether all files have those lines. Without it, a file is refused if they look like data. */
+  readonly footer?: "always" | "optional" | undefined;
   readonly allowMissingColumns?: boolean | undefined;
   readonly multiline?: Multiline | undefined;
   /** The path of the list in a JSON document whose items are the records. */

@@ -237,7 +237,11 @@ export class TextReader implements RecordReader {
     for (let skipped = 0; skipped < skipRows && start >= 0; skipped++) {
       start = all.lineEnd(start) < 0 ? -1 : all.nextLine(all.lineEnd(start));
     }
-    const text = new FileText(this.#withoutFooter(all.bytes.subarray(start)), all.ending, decoder);
+    const table = all.bytes.subarray(start);
+    const body = this.#withoutFooter(table);
+    // A file with no more lines than the footer has none, and still has a header.
+    const isAllFooter = body.length === 0 && all.ending === "final";
+    const text = new FileText(isAllFooter ? table : body, all.ending, decoder);
     // The encoding is known only from a few bytes on.
     const isTooShort = start < 0 || (all.bytes.length < 2 && fileEnding !== "final");
     const format = isTooShort ? undefined : detectFormat(text, this.detectedBefore);
@@ -253,10 +257,13 @@ export class TextReader implements RecordReader {
     if (footer !== undefined && this.#mark.offset === 0) {
       throw doubtOf(footer.refusal, this.options);
     }
+    if (isNew && this.#mark.offset === 0) {
+      this.#cutFooter(format, table.subarray(0, format.start), table.subarray(format.start));
+    }
     if (this.#mark.offset === 0) format.skippedAbove?.forEach((it) => this.#skipped.add(it));
     await this.skipTo(head.#mark.offset + start + format.start);
     // After `seek`, the rows above a footer have not been read.
-    if (format.findFooter !== undefined && this.#tail.length === 0 && this.isPlain) {
+    if (this.#needsTail(format) && this.#tail.length === 0 && this.isPlain) {
       const count = Math.min(TAIL_BYTES, this.#mark.offset);
       this.#tail = await this.file.read(this.#mark.offset - count, count);
     }
@@ -356,7 +363,7 @@ export class TextReader implements RecordReader {
         renewAt *= RENEW_FACTOR;
       }
     }
-    if (format.findFooter !== undefined) this.#keepTail(at);
+    if (this.#needsTail(format)) this.#keepTail(at);
     this.#advance(at, lineBreaks - from.lineBreaks);
     records.end = this.#mark;
     return records;
@@ -403,8 +410,12 @@ export class TextReader implements RecordReader {
 
   /** Returns `#buffer` without its footer, or without the lines that are one if nothing follows. */
   #holdFooter(format: RecordFormat, ending: Ending): Buffer {
-    if (format.findFooter === undefined) return this.#withoutFooter(this.#buffer);
     const buffer = this.#buffer;
+    if (format.findFooter === undefined) {
+      return ending === "final"
+        ? this.#cutFooter(format, this.#tail, buffer)
+        : this.#withoutFooter(buffer);
+    }
     const whole = ending === "final" ? buffer : buffer.subarray(0, buffer.lastIndexOf("\n") + 1);
     const footer = this.#footer = this.#findFooter(format, whole);
     return footer ? buffer.subarray(0, findFooter(whole, footer.count).start) : buffer;
@@ -413,10 +424,31 @@ export class TextReader implements RecordReader {
   /** `bytes` follow `#tail`. */
   #findFooter(format: RecordFormat, bytes: Buffer): DoubtfulFooter | undefined {
     if (format.findFooter === undefined || bytes.length === 0) return undefined;
-    const last = Buffer.concat([this.#tail, bytes.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
-    const lines = new TextDecoder(this.stream.decoder?.encoding).decode(last).split(/[\r\n]+/);
+    return format.findFooter(this.#lastLines(this.#tail, bytes));
+  }
+
+  /** Returns the end of the file without the lines of `skipFooter` that are no data. Throws FileError. */
+  #cutFooter(format: RecordFormat, before: Buffer, end: Buffer): Buffer {
+    const { skipFooter } = this.options;
+    if (!skipFooter) return end;
+    const { start, count } = findFooter(end, skipFooter);
+    const above = this.#lastLines(before, end.subarray(0, start));
+    const dataCount = format.countDataLines?.(above, this.#toLines(end.subarray(start))) ?? 0;
+    return end.subarray(0, dataCount === 0 ? start : findFooter(end, count - dataCount).start);
+  }
+
+  #lastLines(before: Buffer, bytes: Buffer): string[] {
+    const last = Buffer.concat([before, bytes.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
     // The first line can be cut.
-    return format.findFooter(last.length < TAIL_BYTES ? lines : lines.slice(1));
+    return this.#toLines(last).slice(last.length < TAIL_BYTES ? 0 : 1);
+  }
+
+  #toLines(bytes: Buffer): string[] {
+    return new TextDecoder(this.stream.decoder?.encoding).decode(bytes).split(/[\r\n]+/);
+  }
+
+  #needsTail(format: RecordFormat): boolean {
+    return format.findFooter !== undefined || Boolean(this.options.skipFooter);
   }
 
   #skipLongLine(

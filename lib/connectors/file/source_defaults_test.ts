@@ -135,6 +135,25 @@ for (const [way, read] of Object.entries(WAYS)) {
     }
   });
 
+  Deno.test(`skipFooter drops a row that looks like data only on purpose, ${way}`, async () => {
+    const bare = { "b.csv": "who,n\nCy,3\nDi,4\n" };
+    const refused = await read(bare, { skipFooter: 1 });
+    assert.match(refused.error, /looks like data, "Di,4"; set footer: optional .* footer: always/);
+    assert.deepEqual(refused.rows, []);
+    const files = {
+      "a.csv": "who,n\nAnn,1\nBob,2\nTotal,3\n",
+      ...bare,
+      "c.csv": "who,n\nEd,5",
+      "d.csv": "who,n\n",
+    };
+    for (const skipFooter of [1, 2]) {
+      const { rows, error } = await read(files, { skipFooter, footer: "optional" });
+      assert.deepEqual([rows.sort().join(), error], ["Ann|1,Bob|2,Cy|3,Di|4,Ed|5", ""]);
+    }
+    const always = await read(bare, { skipFooter: 1, footer: "always" });
+    assert.deepEqual(always, { rows: ["Cy|3"], error: "" });
+  });
+
   Deno.test(`a file that lacks a column of all earlier ones is refused, ${way}`, async () => {
     const files = { "part-2.csv": "id,price\n1,9\n", "part-10.csv": "id,cost\n1,11\n" };
     const { rows, error } = await read(files);

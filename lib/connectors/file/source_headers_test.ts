@@ -173,6 +173,22 @@ Deno.test("a footer is refused, and skipFooter leaves it out of rows and types",
   }
 });
 
+Deno.test("the end of a large file or a sheet is a footer only if it differs from the data", async () => {
+  const many = Array.from({ length: 30_000 }, (_, i) => `${i},1`).join(" / ");
+  for (const [read, body] of [[readCsv, many], [readSheet, "1,1 / 2,1 / 3,1"]] as const) {
+    const count = body.split(" / ").length;
+    const countRows = async (end: string, footer?: string): Promise<number | string> => {
+      const options = { skipFooter: 1, ...footer && { footer } };
+      const { rows, error } = await read(`id,n / ${body} / ${end}`, options);
+      return error || rows.length;
+    };
+    assert.match(`${await countRows("9,9")}`, /looks like data, "9,9"/);
+    assert.equal(await countRows("9,9", "optional"), count + 1);
+    assert.equal(await countRows("9,9", "always"), count);
+    for (const end of ["TRAILER,9", ",9"]) assert.equal(await countRows(end), count, end);
+  }
+});
+
 Deno.test("quote, escape and padShortRows read other dialects", async () => {
   const cases: [rows: string, options: object, values: (string | null)[]][] = [
     ['x,"Big / y,12" / z,"c"', { quote: "none" }, ['"Big', '12"', '"c"']],

@@ -86,6 +86,7 @@ const NOT_FOR_CONTAINERS: readonly string[] = [
   "encoding",
   "skipRows",
   "skipFooter",
+  "footer",
   ...Object.keys(TYPING),
 ];
 

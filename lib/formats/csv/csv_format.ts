@@ -23,7 +23,13 @@ import {
   type RecordFormat,
   type TextParts,
 } from "../file_text.ts";
-import { findDoubtfulFooter, looksForFooter, mayEndFooter } from "../header/find_footer.ts";
+import { hasValue } from "../footer.ts";
+import {
+  countDataRows,
+  findDoubtfulFooter,
+  looksForFooter,
+  mayEndFooter,
+} from "../header/find_footer.ts";
 import { doubtOf, type FormatOptions } from "../read_options.ts";
 import type { SkipReason } from "../skipped_rows.ts";
 import { literalPattern } from "../typing/reading.ts";
@@ -191,19 +197,30 @@ class CsvFormat implements RecordFormat {
     if (areText) this.#dialect = { ...this.#dialect, quote: undefined };
   }
 
+  countDataLines(above: readonly string[], lines: readonly string[]): number {
+    const rows = this.#toRows(lines);
+    return countDataRows(this.#toRows(above), rows, this.options, (row) => this.#isLoaded(row));
+  }
+
   #findFooter(lines: readonly string[]): DoubtfulFooter | undefined {
+    if (!mayEndFooter(this.#toValues(lines.findLast(hasValue) ?? ""))) return undefined;
+    return findDoubtfulFooter(this.#toRows(lines), (row) => this.#isLoaded(row));
+  }
+
+  #toRows(lines: readonly string[]): (readonly string[])[] {
+    return lines.filter(hasValue).map((line) => this.#toValues(line));
+  }
+
+  #toValues(line: string): readonly string[] {
+    const values = trySplitRow(line, this.detected, this.#dialect.quote);
+    // Such a line is a part of a row, so it is no footer.
+    return typeof values === "string" ? Array(Math.max(2, this.#namedCount)).fill("?") : values;
+  }
+
+  #isLoaded(row: readonly string[]): boolean {
     const { comment, padShortRows } = this.options;
-    const toValues = (line: string): readonly string[] => {
-      const values = trySplitRow(line, this.detected, this.#dialect.quote);
-      // Such a line is a part of a row, so it is no footer.
-      return typeof values === "string" ? ["…", "…"] : values;
-    };
-    const filled = lines.filter((line) => /[^\s,;|"]/.test(line));
-    if (!mayEndFooter(toValues(filled.at(-1) ?? ""))) return undefined;
-    const isLoaded = (row: readonly string[]): boolean =>
-      !(comment && row[0]?.startsWith(comment)) &&
+    return !(comment && row[0]?.startsWith(comment)) &&
       (padShortRows === true || row.length >= this.#namedCount);
-    return findDoubtfulFooter(filled.map(toValues), isLoaded);
   }
 
   #whySkipped(values: readonly string[]): SkipReason | undefined {

@@ -1,7 +1,7 @@
 /** Recognizes totals and remarks below a table, which would be loaded as rows. Pure. */
 import { type DoubtfulFooter, quote } from "../file_text.ts";
-import type { FormatOptions } from "../read_options.ts";
-import { guessKind } from "./cells.ts";
+import { doubtOf, type FormatOptions } from "../read_options.ts";
+import { compare, guessKind, type HeadRow } from "./cells.ts";
 
 type Cells = readonly string[];
 
@@ -53,6 +53,40 @@ export function findDoubtfulFooter(
   return footer.some(isLoaded) ? describeFooter(footer) : undefined;
 }
 
+/**
+ * Returns how many of the rows of `skipFooter` are data, since this file has a shorter footer or none. `above`: the rows
+ * before them, of which the first can be the header. Throws DoubtError unless the option `footer` decides.
+ */
+export function countDataRows(
+  above: readonly Cells[],
+  rows: readonly Cells[],
+  options: FormatOptions,
+  isLoaded: (row: Cells) => boolean = () => true,
+): number {
+  if (options.footer === "always") return 0;
+  const data = above.slice(1);
+  const start = rows.findIndex((row) => !isLoaded(row) || !looksLikeData(row, data));
+  const count = start < 0 ? rows.length : start;
+  if (count === 0 || options.footer === "optional") return count;
+  throw doubtOf({
+    text: `skipFooter would drop a row that looks like data, ${quote(rows[0]?.join() ?? "")}; ` +
+      "set footer: optional to load such rows, or footer: always to drop them",
+    options: [["footer", "optional"], ["footer", "always"]],
+  }, options);
+}
+
+/** Where a footer is expected, weaker signs than those of `findDoubtfulFooter` show it. */
+function looksLikeData(row: Cells, data: readonly Cells[]): boolean {
+  if (hasTotalLabel(row) && !isCategory(row, data)) return false;
+  if (ROW_COUNT.test(filledOf(row).join()) || isRemark(row, data)) return false;
+  return !lacksName(row, data) && compare(toHeadRow(row), data.map(toHeadRow)).unlike.length === 0;
+}
+
+function toHeadRow(row: Cells): HeadRow {
+  const cells = row.map((text) => ({ text, kind: guessKind(text) }));
+  return { cells, linesAbove: 0, capacity: row.length };
+}
+
 function describeFooter(footer: readonly Cells[]): DoubtfulFooter {
   const { length: count } = footer;
   const subject = count === 1 ? "the last row looks" : `the last ${count} rows look`;
@@ -64,20 +98,27 @@ function describeFooter(footer: readonly Cells[]): DoubtfulFooter {
 
 function isTotal(row: Cells, data: readonly Cells[]): boolean {
   const [label = "", ...values] = filledOf(row);
-  if (!isTotalLabel(label)) return false;
-  // A label that other rows have too is a category, as in `Male`, `Female` and `Total` for each year.
-  if (data.some((it) => filledOf(it)[0] === label)) return false;
+  if (!isTotalLabel(label) || isCategory(row, data)) return false;
   if (hasSum(row, data)) return true;
   // The company `Total` has a text where the other rows have one.
   const texts = values.filter((it) => guessKind(it) === "text" && !/\d|^all$/i.test(it));
   return TOTAL.test(label) && texts.length === 0;
 }
 
-/** Whether the row has only numbers, one of them a sum, and lacks the name that each row above it has. */
+/** A label that other rows have too is a category, as in `Male`, `Female` and `Total` for each year. */
+function isCategory(row: Cells, data: readonly Cells[]): boolean {
+  const [label] = filledOf(row);
+  return data.some((it) => filledOf(it)[0] === label);
+}
+
 function isBareSum(row: Cells, data: readonly Cells[]): boolean {
-  if (row[0]?.trim() !== "" || data.length < BARE_SUM_ROWS) return false;
-  return data.every((it) => it[0]?.trim()) &&
-    filledOf(row).every((it) => guessKind(it) === "number") && hasSum(row, data);
+  return data.length >= BARE_SUM_ROWS && lacksName(row, data) && hasSum(row, data);
+}
+
+/** Whether the row has only numbers, and lacks the name that each row above it has. */
+function lacksName(row: Cells, data: readonly Cells[]): boolean {
+  return row[0]?.trim() === "" && data.length > 0 && data.every((it) => it[0]?.trim()) &&
+    filledOf(row).every((it) => guessKind(it) === "number");
 }
 
 function hasSum(row: Cells, data: readonly Cells[]): boolean {

@@ -56,6 +56,7 @@ export const FORMAT_OPTIONS: Shape = {
 type DialectShape = {
   readonly headerRows: z.ZodType<number | undefined>;
   readonly skipFooter: z.ZodType<number | undefined>;
+  readonly footer: z.ZodType<"always" | "optional" | undefined>;
   readonly quote: z.ZodType<string | undefined>;
   readonly escape: z.ZodType<string | undefined>;
   readonly comment: z.ZodType<string | undefined>;
@@ -73,6 +74,10 @@ export const FILE_DIALECT: DialectShape = {
   }),
   skipFooter: integer(0, 1_000).optional().meta({
     description: "Number of lines to ignore at the end of each file, not counting empty ones",
+  }),
+  footer: z.enum(["always", "optional"]).optional().meta({
+    description: "Whether each file has [the footer](../formats.md#the-footer) of `skipFooter`",
+    since: 9,
   }),
   quote: z.string({ error: QUOTE }).regex(/^([!-/:-@[-`{-~]|none)$/, { error: QUOTE }).optional()
     .meta({
@@ -162,6 +167,9 @@ export function checkCsvOptions(written: Readonly<Record<string, unknown>>): Fin
   }
   if (written.skipFooter && written.follow === true && "path" in written) {
     refuse("skipFooter", "needs the end of the file, so it cannot be combined with follow");
+  }
+  if (written.footer !== undefined && !written.skipFooter) {
+    refuse("footer", "needs skipFooter, which has the number of its lines");
   }
   if ("sheet" in written && ("sheets" in written || "excludeSheets" in written)) {
     refuse("sheet", "cannot be combined with sheets or excludeSheets; list it in sheets");

@@ -2,8 +2,13 @@
 import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
-import { quote } from "../file_text.ts";
-import { findDoubtfulFooter, LAST_ROWS, looksForFooter } from "../header/find_footer.ts";
+import { DoubtError, quote } from "../file_text.ts";
+import {
+  countDataRows,
+  findDoubtfulFooter,
+  LAST_ROWS,
+  looksForFooter,
+} from "../header/find_footer.ts";
 import type { ReadableFile } from "../input.ts";
 import { doubtOf, type FormatOptions } from "../read_options.ts";
 import { SkippedRows } from "../skipped_rows.ts";
@@ -85,7 +90,7 @@ async function* blocksOf(
   );
 }
 
-/** Holds back the rows of `skipFooter`. Without it, throws FileError before the rows of a footer. */
+/** Leaves out the rows of `skipFooter`. Throws FileError before last rows that are in doubt. */
 async function* withoutFooter(
   all: AsyncIterable<SheetRow[]>,
   { name }: Sheet,
@@ -93,23 +98,35 @@ async function* withoutFooter(
   options: FormatOptions,
 ): AsyncGenerator<SheetRow[]> {
   const { skipFooter = 0, notices } = options;
-  const isChecked = looksForFooter(options);
-  const heldCount = isChecked ? CHECKED_ROWS : skipFooter;
+  const heldCount = looksForFooter(options) || skipFooter > 0 ? CHECKED_ROWS + skipFooter : 0;
   let held: SheetRow[] = [];
   for await (const rows of all) {
     const data = [...held, ...rows.filter(({ number }) => number > headerRow)];
     held = data.splice(Math.max(0, data.length - heldCount));
     yield data;
   }
-  if (isChecked) {
-    const texts = held.map(({ cells }) => Array.from(cells, (cell) => cell?.text ?? ""));
-    const { refusal } = findDoubtfulFooter(texts.filter((row) => row.some((it) => it.trim()))) ??
-      {};
-    if (refusal === undefined) return yield held;
-    throw doubtOf({ ...refusal, text: `sheet ${quote(name)}: ${refusal.text}` }, options);
+  let footerCount: number;
+  try {
+    footerCount = countFooterRows(held, options);
+  } catch (error) {
+    if (!(error instanceof DoubtError)) throw error;
+    throw new DoubtError({ ...error.data, text: `sheet ${quote(name)}: ${error.data.text}` });
   }
+  yield held.slice(0, held.length - footerCount);
   const skipped = new SkippedRows();
-  skipped.add("footer", held.length);
+  skipped.add("footer", footerCount);
   const note = skipped.take();
   if (note !== undefined) notices?.onNote(`sheet ${quote(name)}: ${note}`);
+}
+
+/** Throws DoubtError. */
+function countFooterRows(last: readonly SheetRow[], options: FormatOptions): number {
+  const texts = last.map(({ cells }) => Array.from(cells, (cell) => cell?.text ?? ""));
+  if (options.skipFooter) {
+    const rows = texts.splice(-options.skipFooter);
+    return rows.length - countDataRows(texts, rows, options);
+  }
+  const footer = findDoubtfulFooter(texts.filter((row) => row.some((it) => it.trim())));
+  if (footer !== undefined) throw doubtOf(footer.refusal, options);
+  return 0;
 }
