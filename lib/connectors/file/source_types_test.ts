@@ -89,13 +89,33 @@ Deno.test("what can be read in two ways stays a string, and a warning names the 
   );
   assert.match(await readColumn("$1|$2|$3|$4"), /formatted numbers such as "\$1"/);
   assert.equal(await readColumn("1|2|3|a|b|c"), 'string "1" "2" "3" "a" "b" "c"');
-  const dialects = await readFiles({ "a.csv": "id;p\n1;1,5\n", "b.csv": "id,p\n2,1.250\n" });
-  assert.deepEqual(dialects.rows, ['{"id":1,"p":"1,5"}', '{"id":2,"p":"1.250"}']);
-  assert.match(dialects.warnings.join(), /different delimiters.*decimalMark/);
   const semicolons = { "a.csv": "a;b\n1.234;x\n" };
   assert.match((await readFiles(semicolons)).warnings.join(), /"1.234" can be read in two ways/);
   const { rows } = await readFiles(semicolons, { types: { a: "double" } });
   assert.match(rows.join(), /column a: "1.234" .*set decimalMark/);
+});
+
+Deno.test("each file of a table is read in its own notation", async () => {
+  const read = async (...texts: string[]): Promise<string> => {
+    const files = Object.fromEntries(texts.map((text, i) => [`${i}.csv`, text]));
+    const { rows, declared, warnings } = await readFiles(files);
+    const values = rows.map((row) => row.replaceAll(/"[dp]":|[{}]/g, ""));
+    return [...declared, ...values, ...warnings].join(" ");
+  };
+  const german = "d;p\n13.01.2026;1,5\n";
+  assert.equal(
+    await read("d,p\n2026-01-02,1.250\n", german, "d;p\n01.02.2026;1.250\n"),
+    'd date, p decimal(18,3) "2026-01-02",1.250 "2026-01-13",1.5 "2026-02-01",1250',
+  );
+  const swiss = "d;p\n2026-01-02;2.5\n";
+  assert.equal(
+    await read(german, swiss),
+    'd date, p decimal(18,1) "2026-01-13",1.5 "2026-01-02",2.5',
+  );
+  assert.match(await read("d,p\na,2.5\n", "d;p\nb;1.250\n"), /p string .*two ways/);
+  const open = await read(german, swiss, "d;p\n2026-01-03;1.250\n");
+  assert.match(open, /p string .*two ways; the files differ in their decimal mark/);
+  assert.match(await read(german, swiss, "d;p\n2026-01-03;1.2500\n"), /p decimal.*,1.2500$/);
 });
 
 Deno.test("a value far from the start decides, also where a pattern passes the rows before", async () => {

@@ -36,6 +36,13 @@ export type Verdict = {
   readonly isEmpty?: boolean;
   /** Whether the point of `1.234` can separate thousands in this table. */
   readonly doubtsPoint?: boolean;
+  /** See `TableMarks`. */
+  readonly markRemedy?: Message | undefined;
+  /** Whether the option `decimalMark` is meant for other files. */
+  readonly ignoresMark?: boolean;
+  /** If the files differ in their notation: the verdicts of those with values, and that of one file. */
+  readonly files?: readonly Verdict[];
+  readonly ofFile?: ((file: string) => Verdict | undefined) | undefined;
 };
 
 /** What the other columns and the files of a table say about its numbers. */
@@ -43,9 +50,17 @@ export type TableMarks = {
   readonly doubtsPoint: boolean;
   /** Whether the comma of `3,7` can be something else than a decimal mark. */
   readonly doubtsComma: boolean;
-  /** Whether its files have different delimiters. */
-  readonly hasDialects: boolean;
+  /** The advice for an ambiguous number, if it is not `SET_MARK`. */
+  readonly markRemedy?: Message | undefined;
 };
+
+export function marksOf(columns: readonly ColumnSurvey[], hasSemicolons: boolean): TableMarks {
+  const marks = new Set(columns.map((it) => it.decimalMark));
+  return {
+    doubtsPoint: marks.has(",") || (hasSemicolons && !marks.has(".")),
+    doubtsComma: marks.has(".") && !hasSemicolons,
+  };
+}
 
 export class ColumnSurvey {
   readonly #clues: TextClues;
@@ -70,9 +85,12 @@ export class ColumnSurvey {
     if (options.dateFormat !== undefined) this.#format = new FormatReading(options.dateFormat);
   }
 
-  /** The following values are from a file of this dialect. */
-  enter(dialect: string): void {
-    this.#clues.enter(dialect);
+  /** Equal for surveys that read their values in the same way, and give them the same type. */
+  get summary(): unknown[] {
+    const readings = [this.#format, ...this.#readings ?? []]
+      .map((it) => it && [it.pattern, it.type, notationOf(it)]);
+    const flags = [this.#isEmpty, this.#ambiguous !== undefined, this.#strays.all.length > 0];
+    return [readings, flags, this.#clues.summary];
   }
 
   /** The decimal mark, if the values allow only one. */
@@ -101,7 +119,7 @@ export class ColumnSurvey {
     this.#isEmpty = false;
     const isOpen = typeof cell === "string";
     if (!isOpen && cell.kind === "json") this.#hasNested = true;
-    if (this.#readings?.length === 0 && !this.#needsAllValues) return;
+    if (this.#readings?.length === 0 && !this.needsAllValues) return;
     const given = isOpen ? cell : cell.text;
     if (isNullWord(cell, this.options.nulls)) return;
     const text = isOpen || cell.kind === "text" ? given.trim() : given;
@@ -134,7 +152,7 @@ export class ColumnSurvey {
 
   /** Matches CSV values that `add` would learn nothing from, apart from empty ones; undefined for any text. */
   get pattern(): string | undefined {
-    if (this.#needsAllValues) return NO_MATCH;
+    if (this.needsAllValues) return NO_MATCH;
     if (this.#readings?.length === 0) return undefined;
     const [first = NO_MATCH, second = first] = this.#readings?.map((it) => it.pattern) ?? [];
     const both = this.#ambiguous === undefined
@@ -149,7 +167,7 @@ export class ColumnSurvey {
   /** For the same purpose, in JSON: the values of a field. Undefined for any value. */
   get jsonPattern(): string | undefined {
     if (this.#hasNested) return undefined;
-    if (this.#needsAllValues) return NO_MATCH;
+    if (this.needsAllValues) return NO_MATCH;
     if (this.#readings?.length === 0) return JSON_SCALAR;
     const [{ family, pattern } = { family: undefined, pattern: NO_MATCH }] = this.#readings ?? [];
     const values = family === "boolean"
@@ -162,19 +180,18 @@ export class ColumnSurvey {
   }
 
   judge(marks: TableMarks): Verdict {
-    const { doubtsPoint } = marks;
-    return { ...this.#findType(marks), clues: this.#clues, doubtsPoint, isEmpty: this.#isEmpty };
+    const { doubtsPoint, markRemedy } = marks;
+    const found = this.#findType(marks);
+    return { ...found, clues: this.#clues, doubtsPoint, markRemedy, isEmpty: this.#isEmpty };
   }
 
   /** Whether a value that the readings know already can still change the verdict. */
-  get #needsAllValues(): boolean {
+  get needsAllValues(): boolean {
     if (this.#format?.type !== undefined) return true;
-    const [reading] = this.#readings ?? [];
-    if (reading === undefined) return this.#clues.isWatching;
-    return reading instanceof TimeReading && reading.order !== "ymd" && this.#clues.lacksOwnOrder;
+    return !this.#readings?.length && this.#clues.isWatching;
   }
 
-  #findType({ doubtsPoint, doubtsComma, hasDialects }: TableMarks): Verdict {
+  #findType({ doubtsPoint, doubtsComma, markRemedy = SET_MARK }: TableMarks): Verdict {
     if (this.#hasNested) return { type: { kind: "json" } };
     const floats = this.#findFloats();
     if (floats !== undefined) return floats;
@@ -195,16 +212,9 @@ export class ColumnSurvey {
     const isNumber = reading instanceof NumberReading;
     if (value !== undefined && (!isNumber || reading.hasSeparators || doubtsPoint)) {
       const doubt = isNumber
-        ? ambiguous(quote(value), SET_MARK)
+        ? ambiguous(quote(value), markRemedy)
         : ambiguous(`day and month of ${quote(value)}`, SET_ORDER);
       return { type: STRING, doubt, ambiguousAs: reading.family };
-    }
-    const ofDialect = hasDialects && reading.family === "time" && this.#clues.doubtOfDates;
-    if (ofDialect) return { type: STRING, doubt: ofDialect, ambiguousAs: "time" };
-    if (isNumber && reading.hasSeparators && hasDialects && !this.options.decimalMark) {
-      const text = "its files have different delimiters, so a point or comma can be read in two " +
-        `ways; ${SET_MARK.text}, or read them one by one`;
-      return { type: STRING, doubt: { ...SET_MARK, text }, ambiguousAs: "number" };
     }
     if (isNumber && reading.mark === "," && other === undefined && doubtsComma) {
       const text =

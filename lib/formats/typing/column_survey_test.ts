@@ -23,7 +23,7 @@ function surveyOf(...values: string[]): ColumnSurvey {
   return survey;
 }
 
-const MARKS = { doubtsPoint: false, doubtsComma: false, hasDialects: false };
+const MARKS = { doubtsPoint: false, doubtsComma: false };
 
 Deno.test("a value that a pattern passes changes no type, and converts as any other", () => {
   const probes = [...new Set(VALUES.flatMap(neighboursOf))].filter((it) => it !== "");

@@ -108,6 +108,7 @@ export class InputTables {
         this.#fresh.delete(name);
         this.#emptyFiles.delete(name);
         this.#blankSheets.delete(name);
+        for (const { survey } of this.#tables.values()) survey.forget(name);
       }
       return Promise.resolve();
     });
@@ -131,7 +132,7 @@ export class InputTables {
         new TypedTable(key || undefined, undefined, this.options);
     };
     const typing: Typing = {
-      rows: (header) => tableOf(header).rows(header),
+      rows: (header) => tableOf(header).rows(header, file),
       objects: (shape) => tableOf().objects(shape),
       note: () => {},
     };
@@ -201,7 +202,13 @@ export class InputTables {
           text,
         });
       }
-      const table = { name, dialect: survey.dialect, paths: this.#flatColumns.get(name)?.paths };
+      const hasDialects = survey.hasDialects || undefined;
+      const table = {
+        name,
+        dialect: survey.dialect,
+        hasDialects,
+        paths: this.#flatColumns.get(name)?.paths,
+      };
       const common = this.#commonColumns.get(name)?.names ?? tables.get(name)?.common;
       tables.set(name, updateTable(tables.get(name), { ...table, common }, found));
     }
@@ -235,7 +242,7 @@ export class InputTables {
         isEmpty = false;
         const survey = this.#surveyOf(name, header);
         this.#checkColumns(name, header, header.names.slice(0, header.namedCount));
-        return survey.rows(header);
+        return survey.rows(header, name);
       },
       objects: (shape) => {
         isEmpty &&= shape === undefined;

@@ -19,6 +19,8 @@ const TABLE = z.object({
   name: z.string(),
   /** See `TableSurvey.dialect`. */
   dialect: z.string(),
+  /** Set once it has had files with and without semicolons. Releases up to 0.8.0 have not kept it. */
+  hasDialects: z.literal(true).optional(),
   columns: z.array(COLUMN),
   /** The columns that all files have had. Releases up to 0.8.0 have not kept them. */
   common: z.array(z.string()).readonly().optional(),
@@ -51,7 +53,7 @@ export type KeptTypes = {
 export type FoundColumn = {
   readonly name: string;
   readonly type: FieldType | undefined;
-  readonly notation: Notation | undefined;
+  readonly notation: KeptColumn["notation"];
 };
 
 /** Throws PermanentError. */
@@ -77,21 +79,28 @@ export function encodeKeptTypes({ tables, sharedSheets }: KeptTypes): string {
 /** Adds the findings of a run. Columns that its files lack are kept. */
 export function updateTable(
   earlier: KeptTable | undefined,
-  { name, dialect, paths, common }: Omit<KeptTable, "columns">,
+  { name, dialect, hasDialects, paths, common }: Omit<KeptTable, "columns">,
   found: readonly FoundColumn[],
 ): KeptTable {
   const columns = new Map(earlier?.columns.map((it) => [it.name, it]));
-  for (const { name, type, notation: shown } of found) {
+  const isOtherDialect = earlier !== undefined && earlier.dialect !== dialect;
+  for (const { name, type, notation } of found) {
     const before = columns.get(name);
-    const notation = before?.notation ?? shown;
+    // The notation decides for later files with the dialect of the table, so only those can set it.
+    const shown = isOtherDialect && before?.notation === undefined ? undefined : notation;
     columns.set(name, {
       name,
       type: type === undefined ? before?.type : typeName(type),
-      notation: shown === undefined || shown === notation ? notation : "mixed",
+      notation: joinNotations([before?.notation, shown]),
     });
   }
   const table = { name, dialect: earlier?.dialect ?? dialect, columns: [...columns.values()] };
-  return { ...table, paths, common };
+  return { ...table, hasDialects, paths, common };
+}
+
+export function joinNotations(all: readonly KeptColumn["notation"][]): KeptColumn["notation"] {
+  const [first, other] = new Set(all.filter((it) => it !== undefined));
+  return other === undefined ? first : "mixed";
 }
 
 /** Gives a column the type of earlier runs, or a wider one if its values need that. */
@@ -124,7 +133,8 @@ export function describeTypeChange(
     } a zone, unlike earlier files`;
   }
   const kept = before?.notation;
-  if (notation === undefined || kept === undefined || [notation, "mixed"].includes(kept)) return;
+  if (notation === undefined || notation === "mixed") return;
+  if (kept === undefined || [notation, "mixed"].includes(kept)) return;
   return `column ${name} has ${NOTATIONS[notation]}, unlike earlier files; from now on, each run ` +
     "is judged by its own files";
 }

@@ -10,13 +10,14 @@ import {
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { widen } from "../../model/values/mod.ts";
 import { ContentError } from "../file_text.ts";
-import { ColumnSurvey, STRING, type TableMarks, type Verdict } from "./column_survey.ts";
+import { ColumnSurvey, marksOf, STRING, type Verdict } from "./column_survey.ts";
+import { FileSurveys, TYPED_FILES } from "./file_surveys.ts";
 import { type KeptColumn, type KeptTable, withKeptType } from "./kept_types.ts";
 import { ColumnNames } from "./names.ts";
 import { ANY_JSON, PatternChain } from "./pattern_chain.ts";
-import { literalPattern } from "./reading.ts";
-import type { Notation } from "./text_clues.ts";
+import { literalPattern, NO_MATCH } from "./reading.ts";
 import type {
+  Cell,
   Header,
   KnownCell,
   ObjectTyping,
@@ -30,6 +31,24 @@ const NO_LABEL: TableLabel = { name: undefined, shape: undefined };
 /** Beyond them, a pattern is slow to compile. */
 const MAX_PATTERN_FIELDS = 100;
 
+/** Gives each value to the surveys of its table and of its file. The first has seen all that the second has. */
+class FileColumn {
+  constructor(private readonly joint: ColumnSurvey, private readonly own: ColumnSurvey) {}
+
+  get pattern(): string | undefined {
+    return this.joint.needsAllValues ? NO_MATCH : this.own.pattern;
+  }
+
+  get jsonPattern(): string | undefined {
+    return (this.joint.needsAllValues ? this.joint : this.own).jsonPattern;
+  }
+
+  add(cell: Cell): void {
+    this.joint.add(cell);
+    this.own.add(cell);
+  }
+}
+
 export class TableSurvey {
   /** Whether the columns are known. Those of JSON are known only from its records. */
   hasHeader = false;
@@ -42,40 +61,57 @@ export class TableSurvey {
   /** Files of regions with a decimal comma have semicolons. */
   #hasSemicolons = false;
   #hasOtherDelimiters = false;
-  #kept: ReadonlyMap<string, KeptColumn> = new Map();
+  #kept: KeptTable | undefined;
+  readonly #files: FileSurveys;
 
-  constructor(private readonly options: TypingOptions) {}
+  constructor(private readonly options: TypingOptions) {
+    this.#files = new FileSurveys(options);
+  }
 
   /** The kinds of delimiters that the files have. Files with another kind can be from another region. */
   get dialect(): string {
     return (this.#hasSemicolons ? ";" : "") + (this.#hasOtherDelimiters ? "," : "");
   }
 
+  /** Whether it has had both kinds, in this run or an earlier one. */
+  get hasDialects(): boolean {
+    const all = this.dialect + (this.#kept?.dialect ?? "");
+    return this.#kept?.hasDialects ?? (all.includes(";") && all.includes(","));
+  }
+
+  forget(file: string): void {
+    this.#files.forget(file);
+  }
+
   /** Call it after the last file, with what earlier runs have found. */
-  follow({ dialect, columns }: KeptTable): void {
-    this.#kept = new Map(columns.map((it) => [it.name, it]));
+  follow(kept: KeptTable): void {
+    const { dialect, columns } = this.#kept = kept;
     for (const { name, notation } of dialect === this.dialect ? columns : []) {
       if (notation !== undefined && notation !== "mixed") this.#columns.get(name)?.follow(notation);
     }
   }
 
-  notationOf(name: string): Notation | undefined {
-    return this.#columns.get(name)?.notation;
+  notationOf(name: string): KeptColumn["notation"] {
+    return this.dialect === "" ? this.#columns.get(name)?.notation : this.#files.notationOf(name);
   }
 
   /** By column, in the order in which they were found. */
   judge(): Map<string, Verdict> {
-    const marks = new Set(this.#columns.values().map((it) => it.decimalMark));
-    const ofTable: TableMarks = {
-      doubtsPoint: marks.has(",") || (this.#hasSemicolons && !marks.has(".")),
-      doubtsComma: marks.has(".") && !this.#hasSemicolons,
-      hasDialects: this.#hasSemicolons && this.#hasOtherDelimiters,
-    };
+    const marks = marksOf([...this.#columns.values()], this.#hasSemicolons);
+    const keptColumns = new Map(this.#kept?.columns.map((it) => [it.name, it]));
     return new Map(
       this.#columns.entries().map(([name, column]) => {
         const type = this.#stated.get(name);
         if (type !== undefined) return [name, { type }];
-        return [name, withKeptType(column.judge(ofTable), this.#kept.get(name))];
+        const kept = keptColumns.get(name);
+        const joint = withKeptType(column.judge(marks), kept);
+        const facts = {
+          joint,
+          kept,
+          keptDialect: this.#kept?.dialect,
+          hasDialects: this.hasDialects,
+        };
+        return [name, this.#files.judge(name, facts) ?? joint];
       }),
     );
   }
@@ -89,15 +125,18 @@ export class TableSurvey {
     return this.#twins.has(name);
   }
 
-  rows({ names: originals, namedCount, delimiter }: Header): RowTyping {
+  rows({ names: originals, namedCount, delimiter }: Header, file: string): RowTyping {
     // Without detection, the cells of a workbook keep their own kinds.
     this.hasHeader ||= delimiter !== undefined || this.options.detectTypes === true;
     this.#hasSemicolons ||= delimiter === ";";
     this.#hasOtherDelimiters ||= delimiter !== undefined && delimiter !== ";";
     const names = new ColumnNames(this.options).of(originals);
     this.#noteTwins(names);
-    const columns = names.slice(0, namedCount).map((name) => this.#columnOf(name));
-    for (const column of columns) column.enter(delimiter === ";" ? delimiter : "");
+    const dialect = delimiter === undefined ? "" : delimiter === ";" ? ";" : ",";
+    const ownOf = this.#files.open(file, dialect);
+    const columnOf = (name: string): FileColumn =>
+      new FileColumn(this.#columnOf(name), ownOf(name));
+    const columns = names.slice(0, namedCount).map(columnOf);
     let plain: readonly PlainColumn[] = [];
     return {
       label: NO_LABEL,
@@ -113,7 +152,7 @@ export class TableSurvey {
       toJson: (cells) => {
         for (let i = 0; i < cells.length && i < names.length; i++) {
           const cell = cells[i];
-          if (cell) (columns[i] ?? this.#columnOf(names[i] as string)).add(cell);
+          if (cell) (columns[i] ?? columnOf(names[i] as string)).add(cell);
         }
         return undefined;
       },
@@ -130,7 +169,8 @@ export class TableSurvey {
       return { label: NO_LABEL, convert: undefined };
     }
     /** Of the last record that was new: each name as it is written, with its colon. */
-    let last: (readonly [prefix: string, column: ColumnSurvey])[] = [];
+    let last: (readonly [prefix: string, column: FileColumn])[] = [];
+    const ownOf = this.#files.open(TYPED_FILES, "");
     let known: PatternChain | undefined;
     return {
       label: NO_LABEL,
@@ -138,7 +178,8 @@ export class TableSurvey {
         const members = membersOf(json) ?? [];
         const renamed = names.of(members.map(({ key }) => key));
         last = members.map(({ text, valueAt }, i) => {
-          const column = this.#columnOf(renamed[i] as string);
+          const name = renamed[i] as string;
+          const column = new FileColumn(this.#columnOf(name), ownOf(name));
           column.add(cellOf(text.slice(valueAt)));
           return [text.slice(0, valueAt), column];
         });

@@ -12,6 +12,10 @@ export const SET_MARK: Message = {
   text: 'set decimalMark to "." or ","',
   options: [["decimalMark", "."], ["decimalMark", ","]],
 };
+export const CORRECT_MARK: Message = {
+  text: "the files differ in their decimal mark, so write such a number without a separator of " +
+    "thousands, or with a fourth decimal",
+};
 export const SET_ORDER: Message = {
   text: "set dateOrder to dmy or mdy",
   options: [["dateOrder", "dmy"], ["dateOrder", "mdy"]],
@@ -67,18 +71,15 @@ class Choice<T> {
 export class TextClues {
   readonly misfits: Set<Family> = new Set();
   readonly #mark = new Choice<DecimalMark>();
-  /** The order of dates by CSV dialect, since files from another region have another order. */
-  readonly #orders = new Map<string, Choice<DateOrder>>();
-  #order = new Choice<DateOrder>();
+  readonly #order = new Choice<DateOrder>();
   #count = 0;
   #shortYear: string | undefined;
 
   constructor(private readonly options: TypingOptions) {}
 
-  /** The following values are from a file of this dialect. */
-  enter(dialect: string): void {
-    this.#order = this.#orders.get(dialect) ?? (this.#orders.size > 0 ? new Choice() : this.#order);
-    this.#orders.set(dialect, this.#order);
+  /** See `ColumnSurvey.summary`. */
+  get summary(): unknown[] {
+    return [this.#mark, this.#order].map((it) => [it.decision, it.isOpen, it.isAmbiguous]);
   }
 
   /** Whether a later value can still decide. The first pass must then not skip values. */
@@ -88,24 +89,18 @@ export class TextClues {
     return (!decimalMark && this.#mark.isOpen) || (!dateOrder && this.#order.isOpen);
   }
 
-  /** Whether the files of this dialect have to show an order of their own. */
-  get lacksOwnOrder(): boolean {
-    return this.#orders.size > 1 && this.#order.decision === undefined && !this.options.dateOrder;
-  }
-
   get decimalMark(): DecimalMark | undefined {
     return this.#mark.decision;
   }
 
   get dateOrder(): DateOrder | undefined {
-    const decided = new Set(this.#allOrders.flatMap(({ decision }) => decision ?? []));
-    return decided.size === 1 && !this.doubtOfDates ? decided.values().next().value : undefined;
+    return this.#order.decision;
   }
 
   get doubtOfDates(): Message | undefined {
-    const value = this.#allOrders.find((it) => it.isAmbiguous)?.example;
-    if (value === undefined || this.options.dateOrder) return undefined;
-    return ambiguous(`day and month of ${quote(value)}`, SET_ORDER);
+    const { example = "", isAmbiguous } = this.#order;
+    if (!isAmbiguous || this.options.dateOrder) return undefined;
+    return ambiguous(`day and month of ${quote(example)}`, SET_ORDER);
   }
 
   /** Such values can also be versions or codes, so only a stated type converts them. */
@@ -118,16 +113,16 @@ export class TextClues {
   }
 
   /** `doubtsPoint`: whether the point of `1.234` can separate thousands in this table. */
-  doubtOfNumbers(doubtsPoint: boolean): Message | undefined {
+  doubtOfNumbers(doubtsPoint: boolean, remedy: Message = SET_MARK): Message | undefined {
     const { example = "", isAmbiguous } = this.#mark;
     if (!isAmbiguous || this.options.decimalMark) return undefined;
-    return doubtsPoint || example.includes(",") ? ambiguous(quote(example), SET_MARK) : undefined;
+    return doubtsPoint || example.includes(",") ? ambiguous(quote(example), remedy) : undefined;
   }
 
   /** Lets the notation of earlier files decide, unless a value has. */
   follow(notation: Notation): void {
     if (notation === "dmy" || notation === "mdy") {
-      for (const order of this.#allOrders) if (order.isOpen) order.decide(notation);
+      if (this.#order.isOpen) this.#order.decide(notation);
     } else if (this.#mark.isOpen) this.#mark.decide(notation);
   }
 
@@ -141,10 +136,6 @@ export class TextClues {
     if (toBoolean(text) === undefined) this.misfits.add("boolean");
     if (isNumber) this.#addNumber(text);
     this.#addDate(text);
-  }
-
-  get #allOrders(): Choice<DateOrder>[] {
-    return this.#orders.size === 0 ? [this.#order] : [...this.#orders.values()];
   }
 
   #addNumber(text: string): void {

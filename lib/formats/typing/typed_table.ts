@@ -16,6 +16,7 @@ import { toSnakeCase } from "../../steps/names.ts";
 import type { ColumnFindings, ColumnPlan, Family } from "../../steps/step.ts";
 import { ContentError, FileError } from "../file_text.ts";
 import { isNullWord, STRING, type Verdict } from "./column_survey.ts";
+import { TYPED_FILES } from "./file_surveys.ts";
 import { FormatReading } from "./format_reading.ts";
 import { ColumnNames } from "./names.ts";
 import { NumberReading } from "./number_reading.ts";
@@ -34,6 +35,8 @@ type Column = {
   readonly converter: ColumnConverter;
   /** Whether the converter applies also to values that are JSON already. */
   readonly changesJson: boolean;
+  /** Returns undefined unless the files differ in their notation. */
+  readonly ofFile?: (file: string) => Column | undefined;
 };
 
 export class TypedTable {
@@ -62,10 +65,13 @@ export class TypedTable {
       const isStated = survey?.isStated(name);
       const isUsed = options.detectTypes || isStated;
       const plan = planned.get(name);
-      this.#columns.set(
-        name,
-        this.#toColumn(name, isUsed ? found : { ...found, type: STRING }, plan),
-      );
+      const type = isUsed ? found.type : STRING;
+      const ofFile = (file: string): Column | undefined => {
+        const own = found.ofFile?.(file);
+        return own && this.#toColumn(name, { ...own, type }, plan);
+      };
+      const column = ofFile(TYPED_FILES) ?? this.#toColumn(name, { ...found, type }, plan);
+      this.#columns.set(name, { ...column, ofFile });
       const typedBy = isDeclared ? "option" : isStated ? "schema" : "values";
       const hasTwin = survey?.hasTwin(name) === true;
       const isDecided = isDeclared || isDecidedBy(options, found);
@@ -103,10 +109,12 @@ export class TypedTable {
     }).join(", ");
   }
 
-  rows({ names: originals, namedCount, delimiter }: Header): RowTyping {
+  rows({ names: originals, namedCount, delimiter }: Header, file?: string): RowTyping {
     const names = new ColumnNames(this.options).of(originals);
     if (!this.#isSurveyed) checkDeclared(this.options, names);
-    const columns = names.map((name) => this.#columnOf(name));
+    const isCsv = delimiter !== undefined && file !== undefined;
+    const columns = names.map((name) => this.#columnOf(name))
+      .map((column) => (isCsv && column.ofFile?.(file)) || column);
     const layout = new Layout(columns.map(({ field }) => field));
     const plain = columns.map(({ converter }) => converter.plain);
     // Without detection, the cells of a workbook keep their own kinds.
@@ -212,13 +220,16 @@ export class TypedTable {
 }
 
 function findingsOf(
-  { clues, reading, doubt, ambiguousAs, isEmpty, doubtsPoint = false }: Verdict,
+  verdict: Verdict,
 ): Pick<ColumnFindings, "hasValues" | "usualFamily" | "misfits" | "ambiguities"> {
-  const doubts = [
-    ["number", clues?.doubtOfNumbers(doubtsPoint)],
-    ["time", clues?.doubtOfDates],
-    [ambiguousAs, doubt],
-  ] as const;
+  const { clues, reading, isEmpty, files = [verdict] } = verdict;
+  const doubts = files.flatMap(({ clues, doubt, ambiguousAs, doubtsPoint = false, markRemedy }) =>
+    [
+      ["number", clues?.doubtOfNumbers(doubtsPoint, markRemedy)],
+      ["time", clues?.doubtOfDates],
+      [ambiguousAs, doubt],
+    ] as const
+  );
   const ambiguities = new Map<Family, Message>();
   for (const [family, message] of doubts) if (family && message) ambiguities.set(family, message);
   const misfits = clues?.misfits ?? new Set();

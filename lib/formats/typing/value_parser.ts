@@ -34,7 +34,8 @@ export class ValueParser {
     const { reading, clues } = verdict;
     const hasMark = reading instanceof NumberReading &&
       (reading.hasFraction || reading.hasSeparators);
-    const mark = options.decimalMark ?? (hasMark ? reading.mark : clues?.decimalMark);
+    const stated = verdict.ignoresMark ? undefined : options.decimalMark;
+    const mark = stated ?? (hasMark ? reading.mark : clues?.decimalMark);
     this.#numbers = mark && new NumberReading(mark, true);
     const found = reading instanceof TimeReading && reading.order !== "ymd";
     const order = options.dateOrder ?? (found ? reading.order : clues?.dateOrder);
@@ -69,7 +70,7 @@ export class ValueParser {
   remedyFor(text: string, family: Family): Message | undefined {
     if (family === "number") {
       const isOpen = this.#numbers === undefined && (this.#isAmbiguous(text) || /\d,\d/.test(text));
-      return isOpen ? SET_MARK : undefined;
+      return isOpen ? this.verdict.markRemedy ?? SET_MARK : undefined;
     }
     if (family !== "time" || !/\d/.test(text)) return undefined;
     if (YEAR_LAST.test(text)) return this.options.dateOrder ? undefined : SET_ORDER;
