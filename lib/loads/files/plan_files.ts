@@ -253,24 +253,36 @@ function reportLost(
   facts: PlanFacts,
   plan: FilePlan,
 ): void {
-  const { matches, loads } = facts;
-  const last = facts.lastFiles;
-  const length = last[0]?.[1].length;
-  const digestsOf = (all: readonly FileLoad[]): Set<string | undefined> =>
-    new Set(all.flatMap((it) => [it.digest, ...it.otherDigests]).map((it) => it?.slice(0, length)));
-  const stored = digestsOf(loads);
-  const missing = last.filter(([, digest]) => !stored.has(digest));
+  const { matches, loads, lastFiles } = facts;
+  const missing = subtractContents(lastFiles, loads);
   if (missing.length === 0) return;
   const text =
     "the target is behind the last run, as after a restore; the files that it lacks are loaded again";
   plan.report({ kind: "note", text });
-  const listed = digestsOf(matches.map(({ load }) => load));
-  const names = new Set(matches.map(({ file }) => withoutCompression(file.name)));
-  const lost = missing
-    .filter(([name, digest]) => !listed.has(digest) && !names.has(withoutCompression(name)));
-  if (lost.length === 0) return;
-  const problem = `the target has lost rows of files that are gone: ${
-    listNames(lost.map(([name]) => name))
-  }; put them there again`;
+  const lost = describeGone(missing, matches, matches.map(({ file }) => file));
+  if (lost === undefined) return;
+  const problem = `the target has lost rows of files that are gone: ${lost}; put them there again`;
   plan.addError(problem, "target_lost_rows");
+}
+
+/** Lists the loaded files that the input has neither by name nor by content. Undefined if it has all. */
+export function describeGone(
+  loaded: PlanFacts["lastFiles"],
+  matches: readonly Match[],
+  files: readonly ListedFile[],
+): string | undefined {
+  const names = new Set(files.map(({ name }) => withoutCompression(name)));
+  const gone = subtractContents(loaded, matches.map(({ load }) => load))
+    .flatMap(([name]) => names.has(withoutCompression(name)) ? [] : name);
+  return gone.length === 0 ? undefined : listNames([...new Set(gone)]);
+}
+
+function subtractContents(
+  files: PlanFacts["lastFiles"],
+  loads: readonly FileLoad[],
+): PlanFacts["lastFiles"] {
+  const length = files[0]?.[1].length;
+  const digests = loads.flatMap((it) => [it.digest, ...it.otherDigests]);
+  const known = new Set(digests.map((it) => it?.slice(0, length)));
+  return files.filter(([, digest]) => !known.has(digest));
 }

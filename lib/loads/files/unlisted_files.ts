@@ -10,7 +10,7 @@ import { parseStamp, PermanentError, type Stamp } from "../../steps/mod.ts";
 import type { ListedRun } from "../list/listed_run.ts";
 import { type Content, findMarks, readContent } from "./content.ts";
 import { type Match, matchFiles } from "./match_files.ts";
-import { type FilePlan, needsRepair, planFiles } from "./plan_files.ts";
+import { describeGone, type FilePlan, needsRepair, planFiles } from "./plan_files.ts";
 
 export class UnlistedFiles {
   /** Whether this run has made the list from the positions of an earlier release. */
@@ -76,6 +76,7 @@ export class UnlistedFiles {
             Promise.reject(new PermanentError(describeFileError(file, error)))
           ),
     });
+    kept.goneFiles = describeGone(kept.forgotten.files, matches, listing.files);
     const failedNames = new Set(failed.keys().map(({ name }) => name));
     const plan = planFiles({
       matches,

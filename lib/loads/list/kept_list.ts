@@ -6,6 +6,7 @@ import type { Stage } from "../../model/pipeline/mod.ts";
 import {
   type Advice,
   adviceOf,
+  type Load,
   loadIdOf,
   type LoadJournal,
   type LoadList,
@@ -44,6 +45,14 @@ export type KeptListOptions = ListFacts & {
 /** So many characters of a digest tell the files of one list apart. */
 const DIGEST_CHARS = 12;
 
+/** Returns the files that have given rows, as `ListState.files` has them. */
+export function listFiles(loads: readonly Load[]): ListState["files"] {
+  return loads.filter((it) => it.kind === "file").sort((a, b) => a.order - b.order)
+    .flatMap(({ name, digest, rows }) =>
+      digest && rows > 0 ? [[name, digest.slice(0, DIGEST_CHARS)] as const] : []
+    );
+}
+
 export class KeptList {
   readonly advice: Advice;
   /** Whether a position has the value of a column that a step hides from the target. */
@@ -52,6 +61,13 @@ export class KeptList {
   isStarted = false;
   /** See `ListState.files`. */
   lastFiles: ListState["files"];
+  /** What `--from-start` is about to forget. */
+  forgotten: Pick<ListState, "files"> & { readonly loads: readonly Load[] } = {
+    files: [],
+    loads: [],
+  };
+  /** The names of the forgotten files that the input no longer has, for a message. */
+  goneFiles: string | undefined;
   readonly #saving = new Semaphore(1);
   /** Whether the directory may keep records that wait. The next run reads them again otherwise. */
   #mayStore: boolean;
@@ -166,10 +182,7 @@ export class KeptList {
 
   /** Call it at the end of a run that has compared the files with the list. */
   noteFiles(): void {
-    const loads = this.isInTarget ? this.list.ofKind("file").filter(({ rows }) => rows > 0) : [];
-    this.lastFiles = loads.sort((a, b) => a.order - b.order).flatMap(({ name, digest }) =>
-      digest ? [[name, digest.slice(0, DIGEST_CHARS)] as const] : []
-    );
+    this.lastFiles = this.isInTarget ? listFiles(this.list.all()) : [];
   }
 
   async #saveState(storedUpTo: bigint | undefined): Promise<void> {

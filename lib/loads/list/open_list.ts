@@ -10,9 +10,9 @@ import {
   PermanentError,
 } from "../../steps/mod.ts";
 import { convertEarlierRuns } from "./earlier_runs.ts";
-import type { KeptList, KeptListOptions } from "./kept_list.ts";
+import { type KeptList, type KeptListOptions, listFiles } from "./kept_list.ts";
 import { isDatabase } from "../job/loaded_source.ts";
-import { fingerprintOf } from "./route.ts";
+import { findOtherSide, fingerprintOf } from "./route.ts";
 
 export type Convert = (earlier: EarlierProgress) => readonly Load[];
 
@@ -41,13 +41,29 @@ export async function openList(kept: KeptList, convert: Convert): Promise<void> 
   const own = { id: isLeaving ? randomHex(16) : id, runId: randomHex(8), target, clock };
   const list = options.journal.list = new LoadList(own, stored, isFromStart);
   options.journal.isInTarget = canBeInTarget && (wasInTarget || stored.size > 0);
-  if (isFromStart) return;
+  if (isFromStart) return noteForgotten(kept, stored);
   if (stored.size > 0) await compareWithDirectory(kept);
   else {
     const converted = earlier && await convertEarlierRuns(kept, earlier, convert);
     for (const load of converted ?? state?.loads ?? []) list.put(respell(load, options));
   }
   kept.checkDeadLetters();
+}
+
+/** The files of another FROM are not missed. A damaged list is no obstacle, since `--from-start` is its remedy. */
+function noteForgotten(kept: KeptList, stored: ReadonlyMap<string, string>): void {
+  const { list, options: { state, route } } = kept;
+  if (state !== undefined && findOtherSide(state, route) !== undefined) return;
+  let loads = state?.loads;
+  try {
+    loads ??= new LoadList(list.options, stored, false).all();
+  } catch (error) {
+    if (!(error instanceof PermanentError)) throw error;
+  }
+  kept.forgotten = {
+    loads: loads ?? [],
+    files: [...state?.files ?? [], ...listFiles(loads ?? [])],
+  };
 }
 
 async function compareWithDirectory(kept: KeptList): Promise<void> {

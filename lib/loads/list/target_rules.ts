@@ -38,6 +38,25 @@ export function judgeTarget(
   return verdict && { ...verdict, text: `${subject} ${verdict.text}` };
 }
 
+/**
+ * Refuses `--from-start` for a target that has lost rows, if they can be those of files that are gone. `before`: its
+ * forgotten entry, unless that was lost with its database.
+ */
+export function judgeRestart(
+  seen: SeenTarget,
+  before: TargetLoad | undefined,
+  goneFiles: string,
+  { isDatabase, advice: { options } }: TargetRules,
+): Verdict | undefined {
+  if (seen.hasData !== false && differenceOf(seen.size, before?.size) >= 0) return undefined;
+  return refuse(
+    `${
+      isDatabase ? "table " : ""
+    }${seen.name} would lack the rows of loaded files that are gone: ${goneFiles}; ` +
+      `put them there again, or to do without them, run once with --from-start and ${options.append}`,
+  );
+}
+
 function judgeNew(
   { hasData }: SeenTarget,
   { dataDir, advice: { options }, isDatabase, hasKey, isFromStart, hasUnlistedRows }: TargetRules,

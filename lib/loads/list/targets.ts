@@ -14,7 +14,13 @@ import type { SinkPlan } from "../sinks/sinks.ts";
 import type { KeptList } from "./kept_list.ts";
 import { isDatabase } from "../job/loaded_source.ts";
 import { describeStep } from "./route.ts";
-import { judgeTarget, type TargetRules } from "./target_rules.ts";
+import {
+  judgeRestart,
+  judgeTarget,
+  type SeenTarget,
+  type TargetRules,
+  type Verdict,
+} from "./target_rules.ts";
 
 export class SinkTargets {
   /** The sizes that this run has measured since it last wrote to each target. */
@@ -122,7 +128,9 @@ export class SinkTargets {
       const size = sizes[i];
       const hasData = table.hasData ?? (size === undefined ? undefined : size > 0);
       const known = isNewInput?.(table) ? undefined : this.#get(name);
-      const verdict = judgeTarget({ name, hasData, size }, known, this.#rulesFor(table, known));
+      const seen = { name, hasData, size };
+      const rules = this.#rulesFor(table, known);
+      const verdict = judgeTarget(seen, known, rules) ?? this.#judgeRestart(seen, rules);
       if (verdict?.kind === "refusal") refusals.push({ text: verdict.text });
       if (verdict?.kind === "warning") {
         const subject = isDatabase(this.stage) ? `table ${name}` : undefined;
@@ -172,6 +180,15 @@ export class SinkTargets {
         stages.some((it) => it.stageType === "sink" && describeStep(it) === place)
       );
     return feeding.flat().filter(({ stageType }) => stageType === "source").length > 1;
+  }
+
+  /** A target that the forgotten list lacks is new, and has lost nothing. */
+  #judgeRestart(seen: SeenTarget, rules: TargetRules): Verdict | undefined {
+    const { goneFiles, forgotten } = this.kept;
+    const targets = forgotten.loads.filter((it) => it.kind === "target");
+    const before = targets.find(({ id }) => id === newTarget(seen.name, this.#sink).id);
+    if (goneFiles === undefined || (targets.length > 0 && before === undefined)) return undefined;
+    return judgeRestart(seen, before, goneFiles, rules);
   }
 
   #rulesFor({ action }: TablePlan, known: TargetLoad | undefined): TargetRules {
