@@ -1,8 +1,12 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../base/mod.ts";
-import { SourceBatch, type SourceDetails, type SourceRecords } from "../model/record/mod.ts";
-import { ROW_HEADER } from "./csv/corrected_row.ts";
+import {
+  ROW_HEADER,
+  SourceBatch,
+  type SourceDetails,
+  type SourceRecords,
+} from "../model/record/mod.ts";
 import { FileText, isListFormat, LIST_ITEMS, type PlainLines } from "./file_text.ts";
 import type { FileOrigin, FileRecord, Mark, Records } from "./input.ts";
 import type { TableLabel } from "./typing/typing.ts";

@@ -8,7 +8,7 @@
  *
  * Connectors import the parts that they need directly, so that large ones are loaded on first use.
  */
-export { readCorrectedRow, ROW_HEADER } from "./csv/corrected_row.ts";
+export { readCorrectedRow } from "./csv/corrected_row.ts";
 export { AllowedFiles, type AllowedFolders } from "./files/allowed_files.ts";
 export { checkReplaceable, explainBusy } from "./files/busy_file.ts";
 export { isStandardInput, StandardInput } from "./files/standard_input.ts";

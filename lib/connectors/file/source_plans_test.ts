@@ -64,6 +64,13 @@ async function convert(holds: string, cells: string[], options = {}): Promise<st
   return refusals ? [refusals] : rows.map((row) => row.replace(/^\{"id":1,"x":(.*)\}$/, "$1"));
 }
 
+Deno.test("an empty string of JSON is no number, unless nulls lists it", async () => {
+  const files = { "a.jsonl": '{"x":1}\n{"x":""}\n' };
+  assert.match((await load(files, "x number")).rows[1]!, /"" is not a number; .* nulls: \[""\]/);
+  const { rows } = await load(files, "x number", { options: { nulls: [""] } });
+  assert.deepEqual(rows, ['{"x":1}', '{"x":null}']);
+});
+
 Deno.test("a text column gets the text of the file", async () => {
   for (const cell of ["38,40", "612.345.678", "31.03.2026", "TRUE", "1.5e3", "9:30 PM"]) {
     assert.deepEqual(await convert("text", [cell, ""]), [`"${cell}"`, "null"]);

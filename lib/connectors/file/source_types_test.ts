@@ -95,6 +95,20 @@ Deno.test("what can be read in two ways stays a string, and a warning names the 
   assert.match(rows.join(), /column a: "1.234" .*set decimalMark/);
 });
 
+Deno.test("spaces in quotes keep a word of nulls a string, unless its column has another type", async () => {
+  const nulls = { nulls: ["NA"] };
+  const cells = 'a|" NA "|"NA\u00a0"| NA |"NA"';
+  assert.equal(await readColumn(cells, nulls), 'string "a" " NA " "NA\u00a0" null null');
+  assert.equal(await readColumn('1|" NA "', nulls), "int64 1 null");
+});
+
+Deno.test("the error of a row with an escaped quote names the option", async () => {
+  const files = { "a.csv": 'id,s\n1,x\n2,"a \\"b\\" c"\n' };
+  assert.match((await readFiles(files)).rows.join(), /set escape: backslash/);
+  const { rows } = await readFiles(files, { escape: "backslash" });
+  assert.equal(JSON.parse(rows[1]!).s, 'a "b" c');
+});
+
 Deno.test("each file of a table is read in its own notation", async () => {
   const read = async (...texts: string[]): Promise<string> => {
     const files = Object.fromEntries(texts.map((text, i) => [`${i}.csv`, text]));

@@ -1,6 +1,12 @@
 import { equalBytes, messageOf } from "../../base/mod.ts";
-import { readCorrectedRow, ROW_HEADER } from "../../formats/mod.ts";
-import { isJson, SOURCE_ERROR, StepRecord, withMetadata } from "../../model/record/mod.ts";
+import { readCorrectedRow } from "../../formats/mod.ts";
+import {
+  isJson,
+  ROW_HEADER,
+  SOURCE_ERROR,
+  StepRecord,
+  withMetadata,
+} from "../../model/record/mod.ts";
 import { changeRecord } from "../wire/record.ts";
 
 /** Applies a correction. A row of CSV becomes the JSON object that its source would have made of it. */

@@ -3,9 +3,6 @@ import { RecordError } from "../../model/record/mod.ts";
 import { parseCsvRow } from "./csv.ts";
 import type { Dialect } from "./csv_row.ts";
 
-/** The name of the metadata. */
-export const ROW_HEADER = "parse_header";
-
 const MAX_HEADER_CHARS = 8_192;
 
 type RowHeader = Dialect & { readonly names: readonly string[] };

@@ -128,7 +128,7 @@ class CsvFormat implements RecordFormat {
     const starts = [...this.#headers.map(([name = ""]) => name), ...comment ? [comment] : []];
     // While the use of quotes is open, a row that has one is not plain.
     const plainDialect = isQuoteOpen ? { ...dialect, quote: undefined } : dialect;
-    this.#patterns = isRegular ? patternsOf(names, plainDialect, starts) : undefined;
+    this.#patterns = isRegular ? patternsOf(names, plainDialect, starts, options.nulls) : undefined;
     if (typing === undefined) {
       if (isRegular && !isQuoteOpen) this.rowHeader = encodeRowHeader({ ...dialect, names });
       this.#plain = this.#patterns && plainRows(names, delimiter, this.#patterns);
@@ -275,15 +275,21 @@ class CsvFormat implements RecordFormat {
     }
   }
 
-  /** An empty value is null, unless it is in quotes. */
+  /** An empty value is null, unless it is in quotes. So is a word of `nulls` with spaces, in a column of strings. */
   #toCells(values: readonly string[], text: FileText, start: number, end: number): Cell[] {
     const quoted = new Set<number>();
     const { quote: mark } = this.#dialect;
-    if (mark && values.includes("") && text.chars.slice(start, end).includes(mark + mark)) {
+    const { nulls } = this.options;
+    const isPaddedWord = (value: string): boolean =>
+      nulls !== undefined && value !== value.trim() && nulls.includes(value.trim());
+    const hasEmpty = mark && values.includes("") &&
+      text.chars.slice(start, end).includes(mark + mark);
+    if (hasEmpty || values.some(isPaddedWord)) {
       parseCsvRow(text.decode(start, end), this.detected, quoted, this.#dialect);
     }
     return values.map((given, i) => {
       const value = this.#isPadded && i > 0 ? given.replace(/^ /, "") : given;
+      if (quoted.has(i) && isPaddedWord(value)) return { kind: "string", text: value };
       return value === "" && !quoted.has(i) ? null : value;
     });
   }
@@ -309,6 +315,7 @@ function patternsOf(
   names: readonly string[],
   { delimiter, quote, escape }: Dialect,
   starts: readonly string[],
+  nulls: readonly string[] = [],
 ): RowPatterns | undefined {
   if (!/^[\t,;|:]$/.test(delimiter) || names.length > MAX_PLAIN_COLUMNS) return undefined;
   if (names.join("").length > MAX_PLAIN_NAME_CHARS) return undefined;
@@ -323,9 +330,15 @@ function patternsOf(
   // The values of a plain row are cut out with the usual quotes.
   const special = (quote === '"' ? "" : `"${quote ?? ""}`) + (escape ?? "");
   const unusual = special && String.raw`|[^\r\n]*[${literalPattern(special)}]`;
+  // Only `cut` tells whether the spaces around a word of `nulls` are in quotes.
+  const word = `(?:${nulls.map(literalPattern).join("|")})`;
+  const space = String.raw`[ \x80-\xff]`;
+  const padded = nulls.length === 0
+    ? ""
+    : `(?!"(?=${space}|${word}${space})${space}*${word}${space}*")`;
   return {
     start: String.raw`(?!\xef\xbb\xbf|[${separator}"]*(?:[\r\n]|$)${skipped.join("")}${unusual})`,
-    anyValue: String.raw`(?:"[^"\\\0-\x1f]*"|[^"\\\0-\x1f${separator}]*)`,
+    anyValue: String.raw`${padded}(?:"[^"\\\0-\x1f]*"|[^"\\\0-\x1f${separator}]*)`,
   };
 }
 

@@ -1,5 +1,5 @@
 /** Finds the rows of a CSV file (RFC 4180), also where quotes are wrong. */
-import type { Message, NamedOption } from "../../base/mod.ts";
+import type { Message } from "../../base/mod.ts";
 import { parseCsvRow, type Quoting } from "./csv.ts";
 import { RecordError } from "../../model/record/mod.ts";
 import { type FileText, type Incomplete, NO_LINE_END } from "../file_text.ts";
@@ -76,8 +76,11 @@ export function filledWidthOf(row: Pick<Row, "values"> | undefined): number {
 
 function quoteError(text: string, line: string, { quote, escape }: Dialect): Message {
   const isEscaped = escape === undefined && line.includes(`\\${quote}`);
-  const option: NamedOption = isEscaped ? ["escape", "backslash"] : ["quote", "none"];
-  return { text, options: [option] };
+  if (!isEscaped) return { text, options: [["quote", "none"]] };
+  return {
+    text: `${text}; if \\${quote} is a quote within a value, set escape: backslash`,
+    options: [["escape", "backslash"]],
+  };
 }
 
 /** Line breaks within quotes belong to the value. Quotes count only at the start of a value. */

@@ -50,6 +50,13 @@ export class ParsedColumn implements ColumnConverter {
       const isMeant = kind === "text" && (as === "json" || text.startsWith("["));
       return isMeant && isJson(text) ? text.replaceAll(/[\r\n]/g, " ") : unchanged;
     }
+    if (text === "" && kind === "string") {
+      throw new RecordError({
+        text: `column ${this.name}: ${quote(given)} is not a ${as}; correct the value, or if it ` +
+          'means null, set nulls: [""]',
+        options: [["nulls", ""]],
+      });
+    }
     if (text === "") return "null";
     const json = this.#parse(text, as, kind === "number");
     if (json !== undefined) return json;

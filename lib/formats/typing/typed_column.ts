@@ -58,8 +58,10 @@ export class TypedColumn implements ColumnConverter {
   toJson(cell: Cell): string {
     const { type, options } = this;
     if (cell === null) return this.plain.empty;
-    if (isNullWord(cell, options.nulls)) return "null";
     const given = typeof cell === "string" ? cell : cell.text;
+    // In a column of strings, the spaces within quotes belong to the value.
+    const isExact = type.kind === "string" && typeof cell !== "string" && cell.kind === "string";
+    if (isExact ? options.nulls?.includes(given) : isNullWord(cell, options.nulls)) return "null";
     if (type.kind === "string") return quoteString(given);
     if (type.kind === "json" && typeof cell !== "string") return jsonOf(cell);
     const text = given.trim();

@@ -59,5 +59,5 @@ export {
   type SourceRecords,
   toSourceBatch,
 } from "./source_batch.ts";
-export { ERROR as SOURCE_ERROR, sourceErrorOf } from "./source_error.ts";
+export { ERROR as SOURCE_ERROR, ROW_HEADER, sourceErrorOf } from "./source_error.ts";
 export * from "./timestamp.ts";

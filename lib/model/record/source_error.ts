@@ -2,6 +2,8 @@
 import { crc32 } from "node:zlib";
 
 export const ERROR = "parse_error";
+/** The header of a row of CSV that can be corrected as a row. */
+export const ROW_HEADER = "parse_header";
 /** Ties the error to one payload: a corrected one passes, and so does a copy in another pipeline. */
 const CHECKSUM = "parse_error_checksum";
 
@@ -32,9 +34,11 @@ export function sourceErrorOf(source: SourceTraits, record: ReadRecord): string 
   const error = metadata.get(ERROR);
   if (metadata.get(CHECKSUM) === checksumOf(sourceId, payload)) return error;
   if (!source.needsJsonCorrection || isJson(payload, metadata.has(CHECKSUM))) return undefined;
-  return error && metadata.has(CHECKSUM)
+  if (!error || !metadata.has(CHECKSUM)) return error;
+  return metadata.has(ROW_HEADER)
     ? `${error}; correct it, or write it as a JSON object`
-    : error;
+    : "the correction is not JSON, which this source needs; write it as a JSON object with a " +
+      `field for each column (the error before the correction: ${error})`;
 }
 
 function checksumOf(sourceId: string, payload: Uint8Array): string {

@@ -45,7 +45,12 @@ export async function listFiles(
     const text = `${pathOf(options)} ${pattern ? "matches no file" : "does not exist"}`;
     const hasFolder = pattern?.changedMs !== undefined;
     if (skipsExisting && hasFolder) return;
-    if (!hasLoaded || !hasFolder) throw new PermanentError(text);
+    if (hasLoaded && hasFolder) return;
+    // Until a file is loaded, an empty folder can be a wrong path or a volume that is not mounted.
+    const isEarly = hasFolder && !startsAfresh(context.mode);
+    const remedy = "; correct the path, or run again after the first file has arrived; from then " +
+      "on, the folder can be empty";
+    throw new PermanentError(isEarly ? text + remedy : text);
   };
   await new TableGuard(options, context).check(paths);
   const stat = new QuickStat();
