@@ -25,13 +25,13 @@ const MAX_UNREAD = 100;
 export type Verdict = {
   readonly type: FieldType;
   /** The only one that fits the values, even if a stray one such as NA keeps the column a string. */
-  readonly reading?: Reading;
+  readonly reading?: Reading | undefined;
   /** Why the column is a string, and the option that changes this. */
   readonly doubt?: Message | undefined;
   /** Set if `doubt` says that its values can be read in two ways, as values of this family. */
   readonly ambiguousAs?: Family;
   /** Undefined if the first pass has not read the values. */
-  readonly clues?: TextClues;
+  readonly clues?: TextClues | undefined;
   /** True if the first pass has found only nulls. */
   readonly isEmpty?: boolean;
   /** Whether the point of `1.234` can separate thousands in this table. */

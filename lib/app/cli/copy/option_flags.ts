@@ -51,6 +51,8 @@ function findFlag(steps: CopySteps, namedBy: Role, [name, value]: NamedOption): 
     const header = "header" in steps.source.options ? "" : " --read header=true";
     return `--read 'columns=[NAME,…]'${header}`;
   }
+  // A flag takes no empty value.
+  if (name === "nulls" && value === "") return withValue("--read", 'nulls=[""]');
   // A source of files takes the names in `--exclude` for sheets.
   const isFileExclusion = name === "exclude" && hasOption(steps, role, "excludeSheets");
   const [flag, placeholder] = (isFileExclusion ? undefined : OWN_FLAGS[role].get(name)) ?? [];

@@ -152,6 +152,10 @@ Deno.test("a sink can name an option of the source, and prefers its own", () => 
   );
 });
 
+Deno.test("the empty string as a word of nulls has a flag that copy accepts", () => {
+  assert.equal(formatFlags(STEPS, "source", [["nulls", ""]]), `--read 'nulls=[""]'`);
+});
+
 Deno.test("a refused target names the flags that accept it", () => {
   assert.equal(
     targetHasData("table $&", adviceFor(STEPS)).message,
