@@ -9,17 +9,6 @@ import { optionsOf, SHARED_PAGE, sharedPage } from "./option_tables.ts";
 
 export const FOLDER = "docs/steps";
 
-/** The index has the sources and sinks of each row. */
-const SYSTEMS: Readonly<Record<string, readonly string[]>> = {
-  "Files and objects": ["file", "s3", "download"],
-  "Databases": ["postgres", "mysql", "sqlite", "mongodb"],
-  "Changes of a database": ["postgres_changes", "mysql_changes"],
-  "Webhooks and APIs": ["http", "poll"],
-  "Brokers": ["kafka", "nats", "redis", "rabbitmq"],
-  "Syslog, TCP and UDP": ["socket"],
-  "Trials": ["generate", "stdout"],
-};
-
 /** Contents of all files in the folder, by name. */
 export function stepFiles(): ReadonlyMap<string, string> {
   const pages = [...Map.groupBy(STEPS, ({ name }) => name)];
@@ -31,16 +20,13 @@ export function stepFiles(): ReadonlyMap<string, string> {
 }
 
 function index(): string {
-  const linksOf = (names: readonly string[], role: StepKind["role"]) =>
-    names.flatMap((name) => STEPS.filter((step) => step.name === name && step.role === role))
-      .map(linkOf).join(", ");
-  const connectors = Object.entries(SYSTEMS)
-    .map(([system, names]) => [system, linksOf(names, "source"), linksOf(names, "sink")]);
+  const linksOf = (role: StepKind["role"]): string =>
+    STEPS.filter((step) => step.role === role).map(linkOf).join(", ");
   const transforms = STEPS.filter(({ role }) => role === "transform")
     .map((step) => [linkOf(step), step.summary]);
   const parts = [
     INTRODUCTION,
-    `## Sources and sinks\n\n${markdownTable(["For", "Sources", "Sinks"], connectors)}`,
+    `## Sources and sinks\n\n- Sources: ${linksOf("source")}\n- Sinks: ${linksOf("sink")}`,
     `## Transforms\n\n${markdownTable(["Step", "Purpose"], transforms)}`,
     REFERENCES,
   ];
