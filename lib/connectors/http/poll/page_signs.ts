@@ -14,6 +14,8 @@ const ERROR = /^(error|\w*errors|error(code|messages?|msg|description)|errcode|f
 const FAILURE = /^(?:"(?:error|fail|failed|failure)"|"?[45]\d\d"?)$/i;
 const HAS_MORE =
   /^(hasmore\w*|more|hasnext(page)?|more(results|records|items)\w*|(is)?truncated|incompleteresults|exceededtransferlimit)$/;
+/** The names in `HAS_MORE` that can mean nothing else. */
+const HAS_NEXT_PAGE = /^(hasmore|hasnext(page)?)$/;
 const IS_LAST = /^(islast(page)?|last|lastpage|done|endofstream)$/;
 const NEXT =
   /^(next(page)?(url|uri|link|token|cursor|offset|marker|key|start)?|nextrecordsurl|continuation(token)?|\w*continue)$/;
@@ -81,11 +83,20 @@ export type Counts = { readonly rows: number; readonly pages: number } | undefin
 
 /** Without the numbers of objects that are neither around the list at `items` nor about pages. */
 export function aboutPages(leaves: readonly Leaf[], items: string): Leaf[] {
-  return leaves.map(toNextLink).filter(({ path, json }) => {
-    const parent = path.slice(0, path.lastIndexOf(".") + 1);
-    return !/^"?\d/.test(json) || items.startsWith(parent) ||
-      /meta|pag|info|link|odata/i.test(parent);
-  });
+  return leaves.map(toNextLink).filter((it) => !/^"?\d/.test(it.json) || isAboutList(it, items));
+}
+
+function isAboutList({ path }: Leaf, items: string): boolean {
+  const parent = path.slice(0, path.lastIndexOf(".") + 1);
+  return items.startsWith(parent) || /meta|pag|info|link|odata/i.test(parent);
+}
+
+/** Whether a field says that this is the last page, and no other one contradicts it. */
+export function saysLast(leaves: readonly Leaf[], items: string, read: Counts): boolean {
+  const isDenial = (it: Leaf): boolean =>
+    HAS_NEXT_PAGE.test(it.name) && it.json === "false" && isAboutList(it, items);
+  return leaves.some(isDenial) &&
+    findSignOfMore(leaves.filter((it) => !isEnd(it)), read) === undefined;
 }
 
 /** Turns a list of links, as OGC and FHIR have, into its link to the next page. */

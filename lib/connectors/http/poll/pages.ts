@@ -13,6 +13,7 @@ import {
   hasReadTotal,
   type Leaf,
   leavesOfHeaders,
+  saysLast,
 } from "./page_signs.ts";
 import type { PollOptions } from "./poll_options.ts";
 
@@ -67,7 +68,10 @@ export function findNextPage(
   const isComplete = content.rows.length === 0
     ? rest <= 0 || hasReadTotal(leaves, read)
     : isCounted && rest <= 0;
-  if (isLast || (isComplete && !saysMore)) {
+  // Some APIs answer a number past the last page with the first one.
+  const isLastNumber = isCounted && options.more === undefined && !(rest > 0) &&
+    saysLast(leaves, options.items, read);
+  if (isLast || isLastNumber || (isComplete && !saysMore)) {
     // Without more items, only a cursor is sure to lead to those that come later.
     return { kind: "end", ...options.cursor && next && { later: next } };
   }

@@ -241,3 +241,40 @@ Deno.test("options that cannot work are refused", () => {
     assert.match(JSON.stringify(errors.length > 0 ? errors : checkOptions(POLL, options)), message);
   }
 });
+
+Deno.test("offsets that wrap repeat no item, and end where a field says so", async () => {
+  let count = 5;
+  await using api = serve((query) => {
+    const asked = Number(query.get("offset"));
+    const offset = asked < count ? asked : 0;
+    const data = rows(offset + 1, Math.min(count, offset + 2));
+    return { data, [query.get("flag") ?? ""]: offset + 2 < count };
+  });
+  const jobOf = (flag: string): Job =>
+    new Job({ url: `${api.url}?flag=${flag}`, items: "data", offset: { parameter: "offset" } });
+  const known = jobOf("hasMore");
+  assert.deepEqual(await known.ids(), [1, 2, 3, 4, 5]);
+  assert.deepEqual(await known.ids(), []);
+
+  const unknown = jobOf("goesOn");
+  for (const expected of [[1, 2, 3, 4, 5], []]) {
+    const { ids, failure } = await unknown.run();
+    assert.deepEqual(ids, expected);
+    assert.match(failure, /do not end: they start again; .* set total or more/);
+  }
+  unknown.options.more = "goesOn";
+  assert.deepEqual(await unknown.ids(), []);
+  count = 7;
+  for (const job of [known, unknown]) assert.deepEqual(await job.ids(), [6, 7]);
+});
+
+Deno.test("numbered pages continue if hasMore is about something else, or contradicted", async () => {
+  for (const fields of [{ comments: { hasMore: false } }, { hasMore: false, total: 2 }]) {
+    await using api = serve((query) => {
+      const offset = Number(query.get("offset"));
+      return { data: rows(offset + 1, Math.min(2, offset + 1)), ...fields };
+    });
+    const job = new Job({ url: api.url, items: "data", offset: { parameter: "offset" } });
+    assert.deepEqual(await job.ids(), [1, 2]);
+  }
+});

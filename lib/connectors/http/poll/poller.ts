@@ -84,6 +84,8 @@ export class Poller {
   #missingPath: string | undefined;
   /** The rows of a numbered page that is known to be full. */
   #fullRowCount: number | undefined;
+  /** The first items of the first page, if this run has read that. */
+  #head: string | undefined;
 
   constructor(
     private readonly options: PollOptions,
@@ -156,10 +158,11 @@ export class Poller {
         open,
       });
       if (page === "start_again") return await this.#readPages();
-      if (page === "same") {
+      if (page === "same" || page === "first_again") {
         run.state = atPrevious;
         const remedy = isCounted ? "check parameter, or set total or more" : "check next or cursor";
-        return `${pagesOf} do not end: two in a row have the same items; ${remedy}`;
+        const sign = page === "same" ? "two in a row have the same items" : "they start again";
+        return `${pagesOf} do not end: ${sign}; ${remedy}`;
       }
       const { rowCount, digests, nextPage, isEnd, hasNew } = page;
       if (isEnd) return undefined;
@@ -214,12 +217,20 @@ export class Poller {
     { place, read, seen }: Pick<PollState, "place" | "read" | "seen">,
     request: PageRequest,
     { isStored, isRepeat, previous, open }: Before,
-  ): Promise<TakenPage | "start_again" | "same"> {
+  ): Promise<TakenPage | "start_again" | "same" | "first_again"> {
     const { run, options } = this;
     const page = await this.#readUnlessExpired({ place, read }, request, isStored);
     if (page === undefined) return "start_again";
     const { rows: { length: rowCount }, digests, digest, nextPage } = page;
     if (rowCount > 0 && digest === previous && !isRepeat) return "same";
+    const isCounted = (options.page ?? options.offset) !== undefined;
+    const head = headOf(page).join();
+    if (place.kind === "first") this.#head = head;
+    else if (
+      isCounted && !isStored && head !== "" && head === (this.#head ?? run.state.head?.join())
+    ) {
+      return "first_again";
+    }
     if (open !== undefined && rowCount > 0) await this.#complete(open.rowCount, open.state);
     const wasSeen = await inSlices(this.context, findSeen(seen, digests));
     if (isStored && await this.#stepBack(wasSeen)) return "start_again";
@@ -230,7 +241,6 @@ export class Poller {
       );
     }
     // A number past the last page need not be where the next item appears.
-    const isCounted = (options.page ?? options.offset) !== undefined;
     if (rowCount > 0 || !isCounted) run.state = { ...run.state, place, read, seen };
     const delivered = await this.#deliver(page, place, wasSeen);
     return { ...delivered, rowCount, digests, digest, nextPage, read: page.read };
