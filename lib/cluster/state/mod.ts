@@ -41,6 +41,7 @@ export * from "./jobs/job.ts";
 export { checkPutJob, isSameJobSpec } from "./jobs/job_rules.ts";
 export type { ReadonlyJobTable } from "./jobs/job_table.ts";
 export * from "./jobs/run.ts";
+export { MAKE_REPEATABLE } from "./jobs/run_rules.ts";
 export type * from "./pipelines/commands.ts";
 export type { PausePipeline } from "./pipelines/commands.ts";
 export {

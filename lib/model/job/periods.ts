@@ -5,11 +5,21 @@ import { lastSlot, nextSlot, type Schedule } from "./schedule.ts";
 /** `start` is included, and `end` is not. */
 export type Period = { readonly start: Millis; readonly end: Millis };
 
+/** After these times, a part of a local time returns: when the clocks go back, or in the next cycle. */
+const RECURRENCES = ["PT30M", "PT1H", "PT2H", "PT12H", "P1D", "P1W", "P1M", "P1Y"];
+
 /** Returns the last period that has ended at a time, or undefined. */
 export function lastPeriod(schedule: Schedule, now: Millis): Period | undefined {
   const end = lastSlot(schedule, now);
   const start = end && lastSlot(schedule, end - 1);
   return end === undefined || start === undefined ? undefined : { start, end };
+}
+
+/** Returns the earlier periods whose times are most likely to be formatted like those of this one. */
+export function listEarlierPeriods(schedule: Schedule, { start, end }: Period): Period[] {
+  const local = Temporal.Instant.fromEpochMilliseconds(end).toZonedDateTimeISO(schedule.timeZone);
+  const ends = RECURRENCES.map((it) => Math.min(start, local.subtract(it).epochMilliseconds));
+  return [...new Set([start, ...ends])].flatMap((it) => lastPeriod(schedule, it) ?? []);
 }
 
 /** Returns the first period of a range that `findBackfill` has returned. */
@@ -20,16 +30,21 @@ export function firstPeriod(schedule: Schedule, { start, end }: Period): Period 
 /**
  * Returns the range of the periods that start at or after `from`, and before `to`. It leaves out those that have not
  * ended at `now`. Throws ConveyorError `invalid_argument` if there is none, or if a time is invalid.
+ * The limits of a range in `missing` count as slots, since an earlier schedule can have made them.
  */
 export function findBackfill(
   schedule: Schedule,
   { from, to }: { readonly from: string; readonly to: string },
   now: Millis,
+  missing: readonly Period[] = [],
 ): Period {
   const { cron, timeZone } = schedule;
-  const start = nextSlot(schedule, parseLocalTime("from", from, timeZone) - 1);
-  const wanted = nextSlot(schedule, parseLocalTime("to", to, timeZone) - 1);
-  const end = Math.min(wanted, lastSlot(schedule, now) ?? start);
+  const limits = missing.flatMap(({ start, end }) => [start, end]);
+  const toSlot = (time: Millis): Millis =>
+    limits.includes(time) ? time : nextSlot(schedule, time - 1);
+  const start = toSlot(parseLocalTime("from", from, timeZone));
+  const wanted = toSlot(parseLocalTime("to", to, timeZone));
+  const end = Math.min(wanted, Math.max(lastSlot(schedule, now) ?? start, ...limits));
   if (start < end) return { start, end };
   throw new ConveyorError(
     "invalid_argument",

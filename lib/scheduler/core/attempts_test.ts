@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import { JOB_LIMITS, nodeId } from "../../base/mod.ts";
 import { restore } from "../../cluster/state/fixtures_test.ts";
 import { appendToLog, EMPTY_REPORT } from "../../cluster/state/mod.ts";
+import { findBackfill } from "../../model/job/mod.ts";
 import { findClaimDelay } from "./claims.ts";
 import { ExpiryWatch } from "./expiry_watch.ts";
+import { findJobProblems } from "./job_problems.ts";
 import { requestRun } from "./next_run.ts";
 import { after, Jobs, MINUTE, START } from "./fixtures_test.ts";
 
@@ -202,4 +204,20 @@ Deno.test("a directory is behind after an attempt on a lost node, until a run fi
   assert.deepEqual(states, [false, false, true, true]);
   jobs.end("a", "succeeded");
   assert.equal(jobs.get("a").memory.isBehind, false);
+});
+
+Deno.test("the remedy of a failed period is a backfill that is accepted", () => {
+  const jobs = new Jobs();
+  const remedy = () => findJobProblems(jobs.get("a"), jobs.state.jobs, jobs.now)[0]?.remedy ?? "";
+  jobs.put("a", {}, { usesPeriod: true, isRepeatable: false });
+  jobs.at(1).run("a", "failed");
+  assert.match(remedy(), /then give its sink replaceWhere, replace or a key, and run job a --from/);
+  const schedule = { cron: "40 * * * * *", timeZone: "UTC" };
+  jobs.put("a", { schedule }, { usesPeriod: true });
+  const [, from = "", to = ""] = /then run job a --from (\S+) --to (\S+)$/.exec(remedy()) ?? [];
+  const range = findBackfill(schedule, { from, to }, jobs.now, jobs.get("a").missing);
+  assert.deepEqual(range, { start: START, end: START + MINUTE });
+  jobs.apply({ type: "start_backfill", jobId: "a", range });
+  while (jobs.get("a").backfill !== undefined) jobs.run("a");
+  assert.deepEqual(jobs.problems("a"), []);
 });

@@ -7,8 +7,20 @@ import {
   type Problem,
   type ProblemCode,
 } from "../../base/mod.ts";
-import { isJobActive, type Job, jobIdOf, type RunResult } from "../../cluster/state/mod.ts";
-import { formatLocalTime, formatPeriod, timeZoneOf } from "../../model/job/mod.ts";
+import {
+  isJobActive,
+  type Job,
+  jobIdOf,
+  MAKE_REPEATABLE,
+  type RunResult,
+} from "../../cluster/state/mod.ts";
+import {
+  formatLocalTime,
+  formatPeriod,
+  overlaps,
+  type Period,
+  timeZoneOf,
+} from "../../model/job/mod.ts";
 import type { Jobs } from "./holds.ts";
 import { describeAwaitedNode, describeHold, findCurrentHold, findOutlook } from "./outlook.ts";
 import { pendingSlotOf, unfinishedSlotOf } from "./slots.ts";
@@ -20,7 +32,7 @@ export function findJobProblems(job: Job, jobs: Jobs, now: Millis): Problem[] {
   const missing = findMissing(job);
   const findings: readonly (readonly [ProblemCode, Finding | undefined])[] = [
     ["job_incorrect", loss && describeResult(job, loss, "has lost, changed or repeated records")],
-    ["job_run_failed", failure && describeResult(job, failure, "has failed")],
+    ["job_run_failed", failure && describeFailure(job, failure)],
     // While runs fail, more periods follow.
     ["job_periods_missing", failure === undefined ? missing : undefined],
     ["job_late", findClockJump(job, now) ?? findLateness(job, jobs, now)],
@@ -49,6 +61,29 @@ function describeResult(
   return { text, detail: error === cause ? undefined : error.split("\n")[0], since: at };
 }
 
+/** Without a range, `run job` would run the last period in place of the failed one. */
+function describeFailure(job: Job, failure: RunResult): Finding {
+  const finding = describeResult(job, failure, "has failed");
+  const { period } = job.history.find(({ number }) => number === failure.number) ?? {};
+  const range = period && job.missing.find((it) => overlaps(it, period));
+  if (range === undefined) return finding;
+  const backfill = describeBackfill(job, range);
+  return {
+    ...finding,
+    remedy: `read its log with \`describe job\`, correct the cause, then ${backfill}`,
+  };
+}
+
+function describeBackfill(job: Job, range: Period): string {
+  const { spec: { settings, traits }, appended } = job;
+  const [from, to] = [range.start, range.end].map((it) =>
+    formatLocalTime(it, timeZoneOf(settings))
+  );
+  const command = `run job ${jobIdOf(job)} --from ${from} --to ${to}`;
+  const isRefused = !traits.isRepeatable && appended.some((it) => overlaps(it, range));
+  return isRefused ? `${MAKE_REPEATABLE}, and ${command}` : command;
+}
+
 /** A job that replaces has written nothing, also if its dead letters were discarded since. */
 function findUnreplaced({ result, spec: { traits } }: Job): Finding | undefined {
   if (result?.status !== "dead_letters" || !traits.replaces || traits.usesPeriod) return undefined;
@@ -60,11 +95,10 @@ function findMissing(job: Job): Finding | undefined {
   const [first, ...others] = job.missing;
   if (first === undefined) return undefined;
   const timeZone = timeZoneOf(job.spec.settings);
-  const [from, to] = [first.start, first.end].map((it) => formatLocalTime(it, timeZone));
   const more = others.length === 0 ? "" : `, and ${others.length} more`;
   return {
     text: `no run has succeeded for the range ${formatPeriod(first, timeZone)}${more}`,
-    remedy: `run job ${jobIdOf(job)} --from ${from} --to ${to}`,
+    remedy: describeBackfill(job, first),
   };
 }
 

@@ -49,7 +49,7 @@ export function addJobActions(
       } uses no period, so it has no backfill; run it without a range`;
       throw new ConveyorError("failed_precondition", message);
     }
-    const range = findBackfill(schedule, request, clock.wall());
+    const range = findBackfill(schedule, request, clock.wall(), job.missing);
     await plane.propose({ type: "start_backfill", jobId: request.job_id, range }, call);
     return { range: toWirePeriod(job, range), last_run: job.lastRunNumber };
   });

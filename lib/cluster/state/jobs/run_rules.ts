@@ -6,6 +6,8 @@ import { addToHistory, finishRun } from "./finish_run.ts";
 import { isJobActive, type Job, jobIdOf } from "./job.ts";
 import { EMPTY_REPORT, type Run } from "./run.ts";
 
+export const MAKE_REPEATABLE = "give its sink replaceWhere, replace or a key";
+
 export function openRun(job: Job, command: OpenRun, context: ApplyContext): Job | CommandRefusal {
   const { jobId, trigger, slot, period, skipped } = command;
   if (job.current !== undefined) {
@@ -78,9 +80,7 @@ function checkAppended(job: Job, range: Period): CommandRefusal | undefined {
     : "adds the rows of that time at its slot";
   return refuse(
     "failed_precondition",
-    `job ${
-      quote(jobIdOf(job))
-    } ${reason}, and would add them twice; give its sink replaceWhere, replace or a key`,
+    `job ${quote(jobIdOf(job))} ${reason}, and would add them twice; ${MAKE_REPEATABLE}`,
   );
 }
 
