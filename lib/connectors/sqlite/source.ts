@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { isMap } from "../../steps/options/schema.ts";
+import { isMap, keyNames } from "../../steps/options/schema.ts";
 import {
   checkInput,
   hasOneInput,
@@ -22,7 +22,7 @@ const OPTIONS = z.strictObject({
   query: QUERY_OPTION,
   period: PERIOD_OPTION,
   ...TABLES_OPTIONS,
-  cursor: z.array(z.string().min(1)).optional().meta({
+  cursor: keyNames(z.string().min(1)).meta({
     description:
       "With `--data-dir`: columns by which new rows are found, such as `[updated_at]`; the primary key by default",
   }),

@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { LOAD_CHECKS_OPTION } from "../../steps/options/load_checks.ts";
 import { duration, durationBetween, isMap, keyNames } from "../../steps/options/schema.ts";
+import type { Feature } from "../../steps/options/written.ts";
 import type { Finding, Written } from "../../steps/step.ts";
 import { EXCLUDE_OPTION, type Selection } from "../changes/selection.ts";
 import {
@@ -113,7 +114,7 @@ export function checkInput(written: Written): Finding[] {
     );
   }
   const cursors = Array.isArray(written.cursors) ? written.cursors : [];
-  const hasCommonCursor = (Array.isArray(written.cursor) && written.cursor.length > 0) ||
+  const hasCommonCursor = [written.cursor ?? []].flat().some((it) => typeof it === "string") ||
     cursors.some((it) => it?.table === undefined);
   if (written.sync === true && hasCommonCursor) {
     return refuse(
@@ -139,7 +140,7 @@ export function pollingOptions(
     query: QUERY_OPTION,
     period: PERIOD_OPTION,
     ...TABLES_OPTIONS,
-    cursor: z.array(z.string().min(1)).default([]).meta({
+    cursor: keyNames(z.string().min(1)).meta({
       description:
         "Columns by which new rows are found, such as `[updated_at]`; the primary key by default",
     }),
@@ -152,6 +153,11 @@ export function pollingOptions(
     }),
     ...own,
   }).refine(hasOneInput, { error: NEEDS_ONE_INPUT, when: isMap });
+}
+
+/** For `newerValues`. */
+export function newerCursor({ cursor }: Written): Feature[] {
+  return typeof cursor === "string" ? [{ name: "cursor without a list", since: 9 }] : [];
 }
 
 /** For `whyJobOnly`. */
