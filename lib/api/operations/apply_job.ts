@@ -3,7 +3,7 @@ import { toWireSettings } from "../grpc/jobs/job_settings.ts";
 import { parsePipelineConfig } from "../grpc/pipelines/requests.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import type { CompiledJob } from "../../model/manifest/mod.ts";
-import { toReplacement } from "../../engine/catalog/mod.ts";
+import { localSteps, toReplacement } from "../../engine/catalog/mod.ts";
 import { required } from "../table/mod.ts";
 import { requireVersion, tagOf } from "./apply_guard.ts";
 import { type AppliedPipeline, type ApplyOptions, warnOfManifest } from "./apply_pipeline.ts";
@@ -44,7 +44,10 @@ export async function applyJob(
   const result = { version, tag, edits: [], effects: [] };
   if (!changed) return { ...result, action: "unchanged" };
   if (before === undefined) return { ...result, action: "created" };
-  const edits = describeJobEdits(before, pipeline, job.settings);
+  // A job with local files stays on its node, although its manifest names none.
+  const keepsNode = spec.nodeId === 0 && localSteps(spec).length > 0;
+  const placed = keepsNode ? { ...pipeline, node_id: required(before.pipeline).node_id } : pipeline;
+  const edits = describeJobEdits(before, placed, job.settings);
   const effects = manifest_files.map((file) => warnOfManifest("job", file));
   return { ...result, action: "updated", edits, effects };
 }
