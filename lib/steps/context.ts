@@ -77,6 +77,8 @@ export type SinkContext<Names = never> =
       & Partial<Pick<Stage, "batch" | "config">>;
     /** Set in a job if the only source of the pipeline has a list of loads, or syncs. */
     readonly journal?: LoadJournal | undefined;
+    /** Whether a source of the pipeline can read its input a second time, unlike one that gets pushes. */
+    readonly canReadAgain?: () => boolean;
     /** Whether the sink is the `dlq` of its pipeline. */
     readonly takesDeadLetters?: boolean | undefined;
     /** Whether the node is stopping. The sink then ends its call after the open write, with the results so far. */

@@ -36,7 +36,8 @@ export const STEP_CODES = {
   target_lost_rows: {
     effect: "loss",
     meaning: "The target has lost rows that were delivered, and they are not delivered again.",
-    remedy: "restore the rows, or read the source from its start",
+    remedy:
+      "restore the rows or send them again; a source that still has them can read from its start",
   },
   input_read_again: {
     effect: "repeat",

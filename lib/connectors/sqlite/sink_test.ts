@@ -54,7 +54,10 @@ Deno.test("a table that is dropped while the sink runs is created again, with a 
       using database = new DatabaseSync(path);
       database.exec("drop table orders");
       assert.deepEqual(await call(sink, [record({ id: 2 })]), ["done"]);
-      assert.match(warnings(), /table orders was dropped or renamed/);
+      assert.match(
+        warnings(),
+        /table orders was dropped or renamed.*restore them, or send them again/,
+      );
     });
   }));
 

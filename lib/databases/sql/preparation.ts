@@ -55,6 +55,7 @@ type Target<C extends Column> = {
   readonly pipelineId: string;
   readonly status: StepStatus;
   readonly advice: Advice;
+  readonly canReadAgain: (() => boolean) | undefined;
   readonly session: Session<C>;
   readonly name: string;
   readonly isInSource: IsInSource;
@@ -117,8 +118,9 @@ export class Preparation<C extends Column> {
 
   /** Only a mirror can ask its source for the rows again. */
   #warnIfDropped(): void {
-    const { name, status, advice } = this.target;
+    const { name, status, advice, canReadAgain } = this.target;
     if (this.#table.columns.length > 0 || !this.known?.shape.columns.length) return;
+    const remedy = canReadAgain?.() ? advice.startAgain : "restore them, or send them again";
     status.report({
       kind: "warning",
       code: "target_lost_rows",
@@ -126,7 +128,7 @@ export class Preparation<C extends Column> {
       key: `dropped ${name}`,
       text:
         `table ${name} was dropped or renamed, and is created again without its earlier rows; ` +
-        `if you need them, ${advice.startAgain}`,
+        `if you need them, ${remedy}`,
     });
   }
 

@@ -22,7 +22,7 @@ export class Tables<C extends Column> {
     private readonly options: SqlOptions,
     private readonly context: Pick<
       SinkContext<"replica">,
-      "pipelineId" | "status" | "mode"
+      "pipelineId" | "status" | "mode" | "canReadAgain"
     >,
   ) {
     const isMirror = (options.deletes || options.createKey) &&
@@ -59,7 +59,7 @@ export class Tables<C extends Column> {
     const names = this.options.create ? [...groups.keys()].sort() : [...groups.keys()];
     const preparations = names.map((name) => {
       const known = prepared.get(name) ?? this.known.get(name).value;
-      const { dialect, options, context: { pipelineId, status, mode } } = this;
+      const { dialect, options, context: { pipelineId, status, mode, canReadAgain } } = this;
       const advice = adviceOf(mode);
       const target = {
         dialect,
@@ -67,6 +67,7 @@ export class Tables<C extends Column> {
         pipelineId,
         status,
         advice,
+        canReadAgain,
         session,
         name,
         isInSource,

@@ -34,7 +34,14 @@ export { MaskedColumns } from "./masked_columns.ts";
 export { findReplayHazard } from "./replay_hazard.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
 export { inCurrentSpelling, keepSpellings, toReplacement } from "./stored_spellings.ts";
-export { findSinkKey, keyOfSink, replacedBy, sinksOf, withCurrentNames } from "./sinks.ts";
+export {
+  canReadAgain,
+  findSinkKey,
+  keyOfSink,
+  replacedBy,
+  sinksOf,
+  withCurrentNames,
+} from "./sinks.ts";
 export { findStep, runsInPass, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";
 export {

@@ -28,6 +28,14 @@ export function keyOfSink({ builtin, config }: Stage): string[] {
   return [writtenOptions(kind, config).key ?? []].flat().map(String);
 }
 
+/** See `SinkContext.canReadAgain`. */
+export function canReadAgain({ stages }: PipelineSpec): boolean {
+  return stages.some(({ stageType, builtin, config }) => {
+    const kind = stageType === "source" ? findStep("source", builtin) : undefined;
+    return kind !== undefined && kind.input(writtenOptions(kind, config)) !== "transient";
+  });
+}
+
 /** See `SourceContext.sinkKey`. A step that remembers keys would filter the rows that are read again. */
 export function findSinkKey(stages: readonly Stage[]): readonly string[] {
   if (stages.some(({ builtin }) => findStep("transform", builtin)?.keys)) return [];

@@ -3,6 +3,7 @@ import type { ControlPlane } from "../../cluster/node/api.ts";
 import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
 import { isSuccess, type RecordList, type StepRecord } from "../../model/record/mod.ts";
 import {
+  canReadAgain,
   concealNotice,
   findStep,
   hidingStagesOf,
@@ -116,6 +117,7 @@ export class StepService implements StageService {
       ...spec && {
         whyRefused: () => whyRefused(spec(), stage.id),
         conceal: (notice: Notice) => concealNotice(spec(), stage.id, notice),
+        canReadAgain: () => canReadAgain(spec()),
         hiddenByOthers: () =>
           hidingStagesOf(spec()).find((it) => it.stage.id === stage.id)?.others ?? [],
       },
