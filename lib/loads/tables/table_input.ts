@@ -130,7 +130,7 @@ function warnOfStale(
     "target_layout",
     `no table of the source fills ${
       names.join(", ")
-    } in the target; remove what is stale, unless another job writes to it`,
+    } in the target; a sync cannot tell whether that is stale, or another job or pipeline writes to it`,
   );
 }
 
