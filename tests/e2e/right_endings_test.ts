@@ -68,6 +68,13 @@ Deno.test("a copy of an API has all its pages, and a job of one notices an empti
   assert.equal(code, 1);
   assert.equal((await once(folder.path, ["--data-dir", "st", "--from-start"])).code, 0);
   assert.deepEqual(run(folder.path, "select id from polled"), [1, 2]);
+  run(folder.path, "delete from polled where id = 1");
+  const shrunk = await once(folder.path, ["--data-dir", "st"]);
+  assert.match(shrunk.err, /polled has shrunk from 2 to 1 rows.* empty it and add --from-start/);
+  assert.equal(shrunk.code, 4);
+  run(folder.path, "delete from polled");
+  assert.equal((await once(folder.path, ["--data-dir", "st", "--from-start"])).code, 0);
+  assert.deepEqual(run(folder.path, "select id from polled"), [1, 2]);
 });
 
 Deno.test("a query can start with a comment, and a ${…} that nothing evaluates is refused", async () => {

@@ -4,9 +4,10 @@ import { findStep, offerOf } from "../../engine/catalog/mod.ts";
 import type { SourceManager } from "../../engine/mod.ts";
 import type { Job, Sinks } from "../../loads/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { fromStageConfig } from "../../steps/mod.ts";
+import { adviceOf, findFailureKind, fromStageConfig } from "../../steps/mod.ts";
 import { checkEmptyTargets, checkFilledTargets } from "./emptied_targets.ts";
 import type { Delivery } from "./job_node.ts";
+import { findShrunk, saveSizes } from "./target_sizes.ts";
 
 export function isStream(stage: Stage): boolean {
   return stage.stageType === "source" && offerOf(stage) === undefined;
@@ -17,6 +18,8 @@ export class Streams {
   /** The sources stay here after their stop, for `acknowledge`. */
   #running: SourceManager["running"] = new Map();
   #isStarting = false;
+  /** The sinks whose sizes the next run compares. */
+  readonly #measured = new Set<Sinks>();
 
   constructor(
     private readonly job: Job,
@@ -55,6 +58,8 @@ export class Streams {
         )
       ),
     );
+    const { dataDir } = this.job;
+    if (dataDir !== undefined) { for (const it of this.#measured) await saveSizes(it, dataDir); }
     return errors;
   }
 
@@ -68,10 +73,11 @@ export class Streams {
             await checkEmptyTargets(sinks);
             continue;
           }
-          if (this.#needsFilledTargets(sinks.spec.id, stage)) await checkFilledTargets(sinks);
+          await this.#checkTargets(sinks, stage);
           ids.add(stage.selector.serviceName);
         } catch (error) {
-          this.#refused.push(toFailure(sinks.spec.id, stage, messageOf(error)));
+          const failure = toFailure(sinks.spec.id, stage, messageOf(error));
+          this.#refused.push({ ...failure, failureKind: findFailureKind(error) });
         }
       }
     }
@@ -80,11 +86,17 @@ export class Streams {
     }
   }
 
-  #needsFilledTargets(pipelineId: string, { builtin, config, selector }: Stage): boolean {
-    const { plane, records } = this.job.node;
-    return findStep("source", builtin)?.needsFilledTargets?.(fromStageConfig(config)) === true &&
-      plane.localState.offsets.get(selector.serviceName) !== undefined &&
-      records.buffer.backlog(pipelineId).ledger.counts.delivered > 0;
+  async #checkTargets(sinks: Sinks, { builtin, config, selector }: Stage): Promise<void> {
+    const { job, job: { dataDir, listener, node: { plane, records } } } = this;
+    const isChecked = findStep("source", builtin)?.needsFilledTargets?.(fromStageConfig(config));
+    if (!isChecked || dataDir === undefined) return;
+    const continues = plane.localState.offsets.get(selector.serviceName) !== undefined &&
+      records.buffer.backlog(sinks.spec.id).ledger.counts.delivered > 0;
+    if (continues) {
+      await checkFilledTargets(sinks);
+      for (const it of await findShrunk(sinks, dataDir, adviceOf({ job }))) listener.onWarning(it);
+    }
+    this.#measured.add(sinks);
   }
 }
 

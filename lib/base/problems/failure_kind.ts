@@ -6,6 +6,8 @@ const TEXTS = {
   login: "its server refuses the login; check the user, password, database and TLS options",
   tls: "the TLS handshake with its server fails",
   setup: "its options, credentials or privileges do not fit its input or target",
+  mask: "a mask does not fit the columns of its input, so values could pass in clear",
+  target_emptied: "its target is missing or empty, although earlier runs have written to it",
   input_file: "a file or folder of its input is missing, not readable or not valid",
   file_cut: "the file is cut or damaged",
   file_format: "the file has another format than its options say",

@@ -1,5 +1,5 @@
 /** Compares a target of a job that continues with what the last run has left. */
-import type { ProblemCode } from "../../base/mod.ts";
+import type { FailureKind, ProblemCode } from "../../base/mod.ts";
 import type { Advice, TargetLoad } from "../../steps/mod.ts";
 
 export type TargetRules = {
@@ -22,7 +22,7 @@ export type SeenTarget = {
 };
 
 export type Verdict =
-  | { readonly kind: "refusal"; readonly text: string }
+  | { readonly kind: "refusal"; readonly text: string; readonly failureKind?: FailureKind }
   | { readonly kind: "warning"; readonly code: ProblemCode; readonly text: string };
 
 const REBUILD = "to rebuild it from the input that is still there, empty it and add --from-start";
@@ -74,7 +74,8 @@ function judgeKnown(seen: SeenTarget, known: TargetLoad, rules: TargetRules): Ve
   if (known.isFilled && seen.hasData === false) {
     if (rules.readsAgain) return undefined;
     const problem = "is missing or empty, although earlier runs have written to it";
-    return refuse(`${problem}; add ${startOrAppend(rules)}`);
+    const text = `${problem}; add ${startOrAppend(rules)}`;
+    return { kind: "refusal", text, failureKind: "target_emptied" };
   }
   return rules.isDatabase ? judgeTable(seen, known, rules) : judgeFile(seen, known, rules);
 }
@@ -90,12 +91,17 @@ function judgeTable(
   }
   if (differenceOf(seen.size, known.size) >= 0) return undefined;
   // Deleting rows is often intended, as for retention.
-  return warn(
-    "target_differs",
-    `has shrunk from ${known.size} to ${seen.size} rows since the last run, and deleted rows are ` +
-      `not copied again; ${hasKey ? "to get them back, add --from-start" : REBUILD}; ` +
-      `if rows are deleted on purpose, add ${rules.advice.options.append}`,
-  );
+  return warn("target_differs", describeShrunk(known.size, seen.size, rules));
+}
+
+export function describeShrunk(
+  before: number | undefined,
+  now: number | undefined,
+  { hasKey, advice }: Pick<TargetRules, "hasKey" | "advice">,
+): string {
+  return `has shrunk from ${before} to ${now} rows since the last run, and deleted rows are ` +
+    `not copied again; ${hasKey ? "to get them back, add --from-start" : REBUILD}; ` +
+    `if rows are deleted on purpose, add ${advice.options.append}`;
 }
 
 function judgeFile(

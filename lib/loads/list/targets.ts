@@ -131,7 +131,9 @@ export class SinkTargets {
       const seen = { name, hasData, size };
       const rules = this.#rulesFor(table, known);
       const verdict = judgeTarget(seen, known, rules) ?? this.#judgeRestart(seen, rules);
-      if (verdict?.kind === "refusal") refusals.push({ text: verdict.text });
+      if (verdict?.kind === "refusal") {
+        refusals.push({ text: verdict.text, failureKind: verdict.failureKind });
+      }
       if (verdict?.kind === "warning") {
         const subject = isDatabase(this.stage) ? `table ${name}` : undefined;
         warnings.push({ code: verdict.code, text: verdict.text, subject });

@@ -18,7 +18,7 @@ an item, and one that cannot be read is a dead letter. A job ends after one poll
 | \`cursor: { field: next_cursor, parameter: cursor }\` | \`url\` with the value of that field as the parameter                                    |
 | \`cursor: { itemField: id, parameter: after }\`       | the same with the value from the last item                                             |
 | \`cursor: { header: X-Next, parameter: cursor }\`     | the same with the value of that header                                                 |
-| \`page: { parameter: page, start: 1 }\`               | the next number, until a page is empty, \`hasMore\` is false or \`total\` is reached                           |
+| \`page: { parameter: page, start: 1 }\`               | the next number, until a page is empty, \`hasMore\` is false or \`total\` is reached       |
 | \`offset: { parameter: skip }\`                       | the number of items so far, with the same end                                          |
 
 \`parameter\` is in the query. With \`in: body\` it is a field of \`body\`, such as \`variables.after\`; with \`in: header\` it is a

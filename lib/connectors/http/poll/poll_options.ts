@@ -129,8 +129,7 @@ export const POLL_OPTIONS = z.strictObject({
   trustResponse: TRUST_RESPONSE,
   loadChecks: LOAD_CHECKS_OPTION.meta({
     since: 9,
-    description:
-      "With `--data-dir`: `none` accepts a table or file that was emptied since the last run",
+    description: "With `--data-dir`: `none` accepts a target that has lost rows since the last run",
   }),
   ...REQUEST_OPTIONS,
 });
