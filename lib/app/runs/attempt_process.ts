@@ -118,6 +118,9 @@ export class AttemptProcess implements RunProcess {
       isFromStart,
       dataDir,
       letters,
+      written: job.history.flatMap((it) =>
+        it.status === "succeeded" || it.status === "incorrect" ? it.period ?? [] : []
+      ),
       isReplay,
       isBehind: memory.isBehind,
       lease: this.#lease,

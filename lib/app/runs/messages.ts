@@ -5,7 +5,7 @@ import type { Millis } from "../../base/mod.ts";
 import type { Config } from "../../base/config/mod.ts";
 import type { AttemptEnding, JobLetter, Run, RunReport } from "../../cluster/state/mod.ts";
 import type { AllowedFolders } from "../../formats/mod.ts";
-import type { JobSpec } from "../../model/job/mod.ts";
+import type { JobSpec, Period } from "../../model/job/mod.ts";
 
 /** What a run takes from its node. */
 export type NodeLimits = {
@@ -24,6 +24,8 @@ export type Assignment = NodeLimits & Pick<Run, "period" | "isFromStart"> & {
   readonly dataDir: string | undefined;
   /** The dead letters that the run replays, or else those that it must know of. */
   readonly letters: readonly JobLetter[];
+  /** The periods of the runs in the history that have written their target. */
+  readonly written: readonly Period[];
   readonly isReplay: boolean;
   /** See `JobMemory.isBehind`. */
   readonly isBehind: boolean;

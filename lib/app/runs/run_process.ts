@@ -1,7 +1,7 @@
 /** The program of the process of a run: `once`, with the limits and the lease of its node. */
-import { createProblem, messageOf, type Millis } from "../../base/mod.ts";
+import { ConveyorError, createProblem, messageOf, type Millis } from "../../base/mod.ts";
 import { freeUnusedMemory, limitProcessMemory } from "../../base/memory/mod.ts";
-import { bindJobValues } from "../../engine/catalog/mod.ts";
+import { bindJobValues, checkPeriodTargets } from "../../engine/catalog/mod.ts";
 import { timeZoneOf } from "../../model/job/mod.ts";
 import { EXIT, type Io, ProblemReport, runPipelines, toOnceInvocation } from "../cli/jobs/mod.ts";
 import type { JobProgress, JobResult } from "../jobs/mod.ts";
@@ -83,6 +83,10 @@ async function runOnce(
   try {
     const values = { env: (name: string) => io.env[name], period, timeZone: timeZoneOf(settings) };
     const spec = { ...bindJobValues(pipeline, values), enabled: true };
+    const { schedule } = settings;
+    if (schedule && period) {
+      checkPeriodTargets(pipeline, { ...values, schedule, period, written: assignment.written });
+    }
     const exitCode = await runPipelines(
       [{ spec, unnamedIds: new Set() }],
       toOnceInvocation(assignment),
@@ -98,7 +102,8 @@ async function runOnce(
     for (const problem of repeats) problems.warn(problem);
     return judgeRun(exitCode, result, problems.all, repeats);
   } catch (error) {
-    problems.add(createProblem("job_failed", { text: messageOf(error) }));
+    const failureKind = error instanceof ConveyorError ? "setup" : undefined;
+    problems.add(createProblem("job_failed", { text: messageOf(error), failureKind }));
     return judgeRun(EXIT.failure, undefined, problems.all);
   } finally {
     problems.endWarnings();

@@ -89,7 +89,7 @@ their names.
 
 ### Replacing a file
 
-With \`replace: true\`, [\`once\`](../once.md) writes all records as one file, and renames that to \`path\` only if it
+With \`replace: true\`, a [job](../once.md) writes all records as one file, and renames that to \`path\` only if it
 succeeds without dead letters. Without records, the file has only the
 columns that the source knows and those in \`types\`; DuckDB refuses a Parquet file without any. With \`--data-dir\`, it needs
 \`--from-start\`. No other sink may write the file. \`requireEmpty\` writes one file too, also after dead letters.

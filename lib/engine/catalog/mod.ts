@@ -67,3 +67,4 @@ export { toJobSpec, withHomeNode } from "./job_spec.ts";
 export { findNodeNeeds, standardInputOf } from "./node_needs.ts";
 export { findReplaceConflict } from "./replace_conflicts.ts";
 export { validateJob } from "./validate_job.ts";
+export { checkPeriodTargets } from "./period_targets.ts";

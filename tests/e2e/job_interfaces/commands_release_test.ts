@@ -115,3 +115,32 @@ Deno.test("a restored job has its history and dead letters, and continues where 
       await node.stop();
     }
   }));
+
+Deno.test("after an edit of the schedule, a period does not replace the file of another one", () =>
+  withTempDir((dir) =>
+    withNode(async ({ address }) => {
+      const apply = async (cron: string, name: string): Promise<string> => {
+        const source = `{ file: '${dir}/\${formatTime(period.start, "%H")}.jsonl' }`;
+        const sink = `file: { path: '${dir}/out/\${${name}}.jsonl', replace: true }`;
+        const manifest = jobManifest("a", `retries: 0, schedule: { cron: "${cron}" }`, source);
+        await Deno.writeTextFile(`${dir}/a.yaml`, manifest.replace("stdout: {}", () => sink));
+        return (await runOn(address, `apply -f ${dir}/a.yaml`)).stdout;
+      };
+      const backfill = "run job a --from 2024-01-01 --to 2024-01-02";
+      for (const hour of [2, 5]) {
+        await Deno.writeTextFile(`${dir}/0${hour}.jsonl`, `{"id":${hour}}\n`);
+      }
+      await apply("0 2 1 1 *", "date(period.start)");
+      assert.equal((await runOn(address, backfill)).code, 0);
+      assert.doesNotMatch(await apply("0 5 1 1 *", "date(period.start)"), /node/);
+      const refused = await runOn(address, backfill);
+      assert.match(refused.stdout + refused.stderr, /also the target of 2024-01-01T02:00:00Z/);
+      assert.equal(await Deno.readTextFile(`${dir}/out/2024-01-01.jsonl`), '{"id":2}\n');
+      await apply("0 5 1 1 *", 'formatTime(period.start, "%Y-%m-%dT%H%M%S%z")');
+      const [remedy = ""] = /run job a --from \S+ --to \S+/
+        .exec((await runOn(address, "get problems")).stdout) ?? [];
+      assert.equal((await runOn(address, remedy)).code, 0);
+      const added = await Deno.readTextFile(`${dir}/out/2024-01-01T050000+0000.jsonl`);
+      assert.equal(added, '{"id":5}\n');
+    }, { env: { CONVEYOR_STEPS__PATHS: dir } })
+  ));

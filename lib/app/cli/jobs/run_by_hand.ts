@@ -2,7 +2,7 @@
 import { createProblem, isFault } from "../../../base/mod.ts";
 import { formatPeriod, type Period, timeZoneOf } from "../../../model/job/mod.ts";
 import type { CompiledJob } from "../../../model/manifest/mod.ts";
-import { describeJobTraits } from "../../../engine/catalog/mod.ts";
+import { checkPeriodTargets, describeJobTraits } from "../../../engine/catalog/mod.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, isInterrupted, UsageError, worseOf } from "../errors.ts";
 import type { Io } from "../io.ts";
@@ -17,7 +17,7 @@ export type PlannedJob = {
   readonly periods: readonly (Period | undefined)[];
 };
 
-/** Throws if a job lacks a value, so that no other job starts before that is known. */
+/** Throws if a job lacks a value or its periods share a target, so that no other job starts before that is known. */
 export function planJobs(
   jobs: readonly CompiledJob[],
   invocation: Invocation,
@@ -27,6 +27,11 @@ export function planJobs(
   return selectJobs(jobs, invocation).map((job) => {
     const periods = listPeriods(job, invocation, now);
     bindValues(job, io, periods[0], timeZoneOf(job.settings));
+    const { schedule } = job.settings;
+    const env = (name: string): string | undefined => io.env[name];
+    for (const period of periods) {
+      if (schedule && period) checkPeriodTargets(job.spec, { env, schedule, period, written: [] });
+    }
     return { job, periods };
   });
 }
