@@ -95,3 +95,40 @@ Deno.test("the alert of a sync names the table that has failed, and the kind of 
   assert.match(text, /^table t: its options, credentials or privileges do not fit/, err);
   assert.match(remedy, /the output of the job/);
 });
+
+Deno.test("an alert tells a refused token, an emptied target and a mask apart", async () => {
+  await using folder = await jobFolder();
+  const alerts: string[] = [];
+  let status = 200;
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (request) => {
+      if (request.method === "GET") return Response.json([{ id: 1 }], { status });
+      alerts.push(JSON.parse(await request.text()).problems[0].text);
+      return new Response();
+    },
+  );
+  const url = `http://127.0.0.1:${server.addr.port}`;
+  const target = join(folder.path, "to.db");
+  const run = async (steps: string): Promise<string> => {
+    const sink = `sink: { sqlite: { path: "${target}", table: t, create: true } }`;
+    await writeManifest(folder.path, `${steps}, ${sink}`);
+    const path = join(folder.path, "job.yaml");
+    const args = ["once", "-f", path, "--data-dir", join(folder.path, "state")];
+    await runProgram(args, { env: { CONVEYOR_ALERTS__URL: url } });
+    return alerts.splice(0).join();
+  };
+  const poll = `source: { poll: "${url}" }`;
+  assert.equal(await run(poll), "");
+  status = 401;
+  assert.match(await run(poll), /status 401/);
+  using database = new DatabaseSync(target);
+  database.exec("delete from t");
+  assert.match(await run(poll), /its target is missing or empty/);
+  await Deno.remove(join(folder.path, "state"), { recursive: true });
+  const source = join(folder.path, "from.db");
+  using other = new DatabaseSync(source);
+  other.exec("create table u (id integer primary key)");
+  const table = `source: { sqlite: { path: "${source}", table: u, cursor: id } }`;
+  assert.match(await run(`${table}, steps: [{ mask: { columns: [u.email] } }]`), /a mask does not/);
+});

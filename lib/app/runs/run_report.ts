@@ -58,7 +58,8 @@ export function findRepeats(result: JobResult | undefined): Problem[] {
 /** Returns "" if nothing is known that could not quote a record. */
 function describeCause(problem: Problem): string {
   const isBare = problem.code === "job_failed" && !problem.subject && !problem.failureKind;
-  return isBare ? "" : withoutRecordData(problem).text;
+  // The meaning of a code is a sentence, and more text follows the cause.
+  return isBare ? "" : withoutRecordData(problem).text.replace(/\.$/, "");
 }
 
 function endingOf(exitCode: number): AttemptEnding {

@@ -74,11 +74,11 @@ export async function refuseExposed(
   skipped: readonly Skipped[],
 ): Promise<void> {
   const text = (await findStopped(context, tables, skipped)).find(Boolean);
-  if (text !== undefined) throw new DecisionError(text);
+  if (text !== undefined) throw new DecisionError({ text, failureKind: "mask" });
 }
 
 function refuseAll([first, ...others]: readonly Exposure[]): void {
   if (first === undefined) return;
   const more = others.length > 0 ? ` (and ${others.length} more)` : "";
-  throw new DecisionError(first.text + more);
+  throw new DecisionError({ text: first.text + more, failureKind: "mask" });
 }

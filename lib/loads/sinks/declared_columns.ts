@@ -36,7 +36,7 @@ export function checkDeclaredFiles(files: DeclaredFiles): void {
     ...findExposures({ ...files, tables }).map(({ text }) => text),
     ...files.tables.flatMap((table) => compareHeaders(table, files)),
   ];
-  if (text !== undefined) throw new DecisionError(text);
+  if (text !== undefined) throw new DecisionError({ text, failureKind: "mask" });
 }
 
 /** The table has the columns of all its files, also if one of them has renamed a masked one. */

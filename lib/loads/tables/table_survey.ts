@@ -201,7 +201,9 @@ export class TableSurvey implements AsyncDisposable {
     const reasons = await findStopped(this.offer.context, keyed, skipped);
     for (const [table, method] of methods) {
       const text = reasons[tables.indexOf(table)];
-      if (text !== undefined) results.fail(table, [results.describe(new PermanentError(text))]);
+      if (text !== undefined) {
+        results.fail(table, [{ code: "job_failed", text, failureKind: "mask" }]);
+      }
       if (method.kind !== "cursor" || list === undefined) continue;
       const columns = method.cursor.map(({ name }) => name);
       list.kept.hasHiddenValues ||= hidesAny(spec, stage.id, {

@@ -90,14 +90,14 @@ export class PageReader {
         if (this.signal.aborted || !(error instanceof StepUnavailableError)) throw error;
         const message = error.message + this.#hintFor(error, place, canRestart);
         const prospect = error instanceof PageError ? error.prospect : "likely";
+        const failureKind = findFailureKind(error);
         if (prospect === "doubtful") doubtfulCount++;
         if (endsWithInput(mode) && (prospect === "none" || doubtfulCount >= DOUBTFUL_TRIES)) {
-          throw new PermanentError(message);
+          throw new PermanentError({ text: message, failureKind });
         }
         const retryMs = backoffPause({ initial: MIN_RETRY_MS, max: MAX_RETRY_MS }, attempts);
         const ownMs = Math.min(retryMs, Math.max(this.options.interval, 10 * MIN_RETRY_MS));
         this.#pausedUntil = Math.max(this.#pausedUntil, clock.monotonic() + ownMs);
-        const failureKind = findFailureKind(error);
         status.report({ kind: "wait", key: "request", text: message, failureKind });
       }
     }
