@@ -15,7 +15,7 @@ import {
 } from "../../steps/mod.ts";
 import { findExposures } from "./exposures.ts";
 import { hidingFrom, readsTables } from "./hiding_stages.ts";
-import { findLostInTables } from "./lost_fields.ts";
+import { findRenamesInTables } from "./lost_fields.ts";
 import { inspectStep, openSource } from "./open_step.ts";
 import { findSinkKey } from "./sinks.ts";
 import { findStep } from "./steps.ts";
@@ -81,7 +81,7 @@ async function inspectStage(
   await withTimeLimit(base, limit, async (signal) => {
     const find: FindExposures = async (tables, unread) => {
       const source = { spec, sourceId: stageId, tables, unread, advice: STEP_ADVICE };
-      return [...findExposures(source), ...await findLostInTables(source, base, signal)];
+      return [...findExposures(source), ...await findRenamesInTables(source, base, signal)];
     };
     const context = { ...base, findExposures: find };
     await inspectStep(kind, options, context, signal);

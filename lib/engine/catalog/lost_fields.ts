@@ -1,17 +1,20 @@
-/** Finds the names in `fields` that a table has lost, by the columns of its targets. */
+/** Finds renames of hidden columns by the columns of the targets: a lost name of `fields`, or a new similar one. */
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Shape } from "../../model/record/mod.ts";
 import {
+  type Advice,
   type Exposure,
   findStarts,
   fromStageConfig,
   type HostContext,
+  lettersOf,
   type Replica,
   type TableColumns,
 } from "../../steps/mod.ts";
 import { type SourceTables, subjectOf } from "./exposures.ts";
 import { hidingFrom } from "./hiding_stages.ts";
 import { openStep } from "./open_step.ts";
+import { describeSimilar, type HiddenColumn, listHiddenColumns } from "./similar_columns.ts";
 import { findStep } from "./steps.ts";
 import { reshapeOf } from "./trace_tables.ts";
 
@@ -50,7 +53,7 @@ export function describeLost({ table, stageId, path }: NeededField, witness: str
 export function nameInSink(
   spec: PipelineSpec,
   sinkId: string,
-  { table: { metadata }, stageId, path }: NeededField,
+  { table: { metadata }, stageId, path }: Omit<NeededField, "isPresent">,
 ): string | undefined {
   const stages = chainTo(spec, sinkId);
   if (!stages.some(({ id }) => id === stageId)) return undefined;
@@ -64,20 +67,44 @@ export function nameInSink(
   return shape?.fields.find(({ id }) => id === field.id)?.name;
 }
 
+/** Returns an exposure for each similar column that a target lacks. `stored` is empty if the target is new. */
+export function findNewSimilar(
+  { spec, advice }: { readonly spec: PipelineSpec; readonly advice: Advice },
+  sinkId: string,
+  hidden: HiddenColumn,
+  stored: readonly string[],
+): Exposure[] {
+  const known = new Set(stored.map(lettersOf));
+  return hidden.similar.flatMap((path) => {
+    const name = nameInSink(spec, sinkId, { ...hidden, path });
+    const isNew = name !== undefined && known.size > 0 && !known.has(lettersOf(name));
+    return isNew ? describeSimilar(hidden, path, advice) : [];
+  });
+}
+
 /** Asks each SQL sink for its columns. Throws what the sink throws. */
-export async function findLostInTables(
-  source: Source,
+export async function findRenamesInTables(
+  source: SourceTables,
   context: HostContext,
   signal: AbortSignal,
 ): Promise<Exposure[]> {
   const needed = listNeededFields(source);
+  const doubtful = listHiddenColumns(source).filter(({ similar }) => similar.length > 0);
+  if (doubtful.length === 0 && needed.every((it) => it.isPresent)) return [];
   const exposures: Exposure[] = [];
   for (const { id: stageId, stageType, builtin, config } of source.spec.stages) {
     const kind = stageType === "sink" ? findStep("sink", builtin) : undefined;
-    if (kind?.replica === undefined || needed.every((it) => it.isPresent)) continue;
+    if (kind?.replica === undefined) continue;
     const sink = openStep(kind, fromStageConfig(config), { ...context, stageId });
-    const find = (replica: Replica) => findLostIn(replica, source.spec, stageId, needed, signal);
-    exposures.push(...await sink.withReplica(find).finally(sink.close));
+    await sink.withReplica(async (replica) => {
+      exposures.push(...await findLostIn(replica, source.spec, stageId, needed, signal));
+      for (const hidden of doubtful) {
+        const target = replica.locate(hidden.table.metadata);
+        if (target === undefined) continue;
+        const stored = await replica.reader(signal).columns(target);
+        exposures.push(...findNewSimilar(source, stageId, hidden, [...stored.keys()]));
+      }
+    }).finally(sink.close);
   }
   return exposures;
 }

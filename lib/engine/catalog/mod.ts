@@ -20,7 +20,14 @@ export { fillReferences, referencesOf } from "./service_references.ts";
 export { findWay, reshapeOf, skipsTable, traceTables } from "./trace_tables.ts";
 export { conceal, concealNotice } from "./conceal.ts";
 export { findExposures, hidesAny } from "./exposures.ts";
-export { describeLost, findLostInTables, listNeededFields, nameInSink } from "./lost_fields.ts";
+export {
+  describeLost,
+  findNewSimilar,
+  findRenamesInTables,
+  listNeededFields,
+  nameInSink,
+} from "./lost_fields.ts";
+export { listHiddenColumns } from "./similar_columns.ts";
 export {
   hidingFrom,
   hidingStagesOf,
@@ -31,6 +38,7 @@ export {
 } from "./hiding_stages.ts";
 export { type Inspection, inspectPipeline } from "./inspect_pipeline.ts";
 export { MaskedColumns } from "./masked_columns.ts";
+export { checkPeriodTargets } from "./period_targets.ts";
 export { findReplayHazard } from "./replay_hazard.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
 export { inCurrentSpelling, keepSpellings, toReplacement } from "./stored_spellings.ts";
@@ -67,4 +75,3 @@ export { toJobSpec, withHomeNode } from "./job_spec.ts";
 export { findNodeNeeds, standardInputOf } from "./node_needs.ts";
 export { findReplaceConflict } from "./replace_conflicts.ts";
 export { validateJob } from "./validate_job.ts";
-export { checkPeriodTargets } from "./period_targets.ts";

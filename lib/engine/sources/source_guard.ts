@@ -10,10 +10,9 @@ import {
 import {
   concealNotice,
   findExposures,
-  findLostInTables,
+  findRenamesInTables,
   findStep,
   hidingFrom,
-  listNeededFields,
   MaskedColumns,
   whyRefused,
 } from "../catalog/mod.ts";
@@ -55,9 +54,11 @@ export class SourceGuard {
     const hasPlans = context.mode.job !== undefined && !findStep("source", stage.builtin)?.changes;
     const asksTargets = !this.#hasPassed && !masked.isRestored && !hasPlans;
     const status = new StageNotices(context.clock);
-    const lost = asksTargets ? await findLostInTables(source, { ...context, status }, signal) : [];
+    const lost = asksTargets
+      ? await findRenamesInTables(source, { ...context, status }, signal)
+      : [];
     this.#hasPassed ||= lost.length === 0;
-    return [...findExposures(source), ...lost, ...masked.update(listNeededFields(source))];
+    return [...findExposures(source), ...lost, ...masked.update(source)];
   };
 
   /** Undefined while the source of a deleted pipeline stops. */

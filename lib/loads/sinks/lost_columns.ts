@@ -1,8 +1,10 @@
-/** A job keeps no columns of its last run. Its targets show which masked fields a table has lost. */
+/** A job keeps no columns of its last run. Its targets show which masked columns can have been renamed. */
 import type { Message } from "../../base/mod.ts";
 import {
   describeLost,
+  findNewSimilar,
   findStep,
+  listHiddenColumns,
   listNeededFields,
   nameInSink,
   readsTables,
@@ -10,7 +12,7 @@ import {
 import { readSample } from "../../engine/trial/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
-import { findStarts, type InputTable, type TablePlan } from "../../steps/mod.ts";
+import { type Advice, findStarts, type InputTable, type TablePlan } from "../../steps/mod.ts";
 import { toTableColumns } from "./declared_columns.ts";
 
 export type PlannedSink = {
@@ -19,6 +21,7 @@ export type PlannedSink = {
   readonly sink: Stage;
   /** As the source has declared them. */
   readonly inputs: readonly InputTable[];
+  readonly advice: Advice;
 };
 
 export async function findLostColumns(
@@ -27,21 +30,27 @@ export async function findLostColumns(
 ): Promise<Message[]> {
   const { spec, sourceId, inputs } = planned;
   const readsFiles = !readsTables(stageOf(spec, sourceId));
-  const refusals: Message[] = [];
+  const texts: string[] = [];
   for (const plan of plans) {
     const tables = inputs.filter((it) => it.metadata === plan.input?.metadata).map(toTableColumns);
     const absent = listNeededFields({ spec, sourceId, tables }).filter((it) => !it.isPresent);
-    const stored = absent.length === 0 ? [] : await readColumns(planned, plan);
+    // The first record of a file does not show the optional fields of the others.
+    const hasWitness = !readsFiles || plan.existingColumns !== undefined;
+    const doubtful = listHiddenColumns({ spec, sourceId, tables })
+      .filter(({ similar }) => hasWitness && similar.length > 0);
+    const stored = absent.length + doubtful.length === 0 ? [] : await readColumns(planned, plan);
+    const added = doubtful.flatMap((it) => findNewSimilar(planned, planned.sink.id, it, stored));
+    texts.push(...added.map(({ text }) => text));
     for (const field of absent) {
       const name = nameInSink(spec, planned.sink.id, field);
       if (name === undefined || findStarts(stored, name).length === 0) continue;
       // Files can lack an optional field. Only another one in its place is a sign of a rename.
       const hasNew = field.table.columns.some((it) => findStarts(stored, it).length === 0);
       if (readsFiles && !hasNew) continue;
-      refusals.push({ text: describeLost(field, `its target ${plan.name} has`) });
+      texts.push(describeLost(field, `its target ${plan.name} has`));
     }
   }
-  return refusals;
+  return texts.map((text) => ({ text, failureKind: "mask" }));
 }
 
 async function readColumns(

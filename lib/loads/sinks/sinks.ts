@@ -13,6 +13,7 @@ import type { Isolation, JobSink, StepService } from "../../engine/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { NO_SHAPE } from "../../model/record/mod.ts";
 import {
+  adviceOf,
   type DeclaredTables,
   findFailureKind,
   type InputTable,
@@ -54,14 +55,16 @@ export class Refusal extends PermanentError {
   /** Returns the errors that end the job. */
   toProblems(): Problem[] {
     const { pipelineId } = this;
-    return this.messages.map(({ stageId, text }) =>
-      createProblem("job_failed", { pipelineId, stageId, text, failureKind: "setup" })
+    return this.messages.map(({ stageId, text, failureKind = "setup" }) =>
+      createProblem("job_failed", { pipelineId, stageId, text, failureKind })
     );
   }
 
   /** Returns the errors that fail a table. */
   toWarnings(): Warning[] {
-    return this.messages.map((it) => toWarning(this.pipelineId, { failureKind: "setup", ...it }));
+    return this.messages.map((it) =>
+      toWarning(this.pipelineId, { ...it, failureKind: it.failureKind ?? "setup" })
+    );
   }
 }
 
@@ -134,7 +137,7 @@ export class Sinks {
       const traced = { ...input, tables, isDirect: sink.id === findDirectSink(spec, sourceId) };
       const plan = await this.use(sink.id, (it, signal) => it.plan(traced, signal));
       const lost = await findLostColumns(
-        { spec, sourceId, sink, inputs: input.tables },
+        { spec, sourceId, sink, inputs: input.tables, advice: adviceOf({ job: this.job }) },
         plan.tables,
       );
       plans.push({ ...plan, stageId: sink.id, refusals: [...plan.refusals, ...lost] });

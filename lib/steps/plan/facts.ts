@@ -109,8 +109,8 @@ export type TargetFacts = {
 export type ExistingTable = {
   readonly name: string;
   readonly columns: readonly ExistingColumn[];
-  /** The names of the columns that a sync is about to drop. `columns` lacks them. */
-  readonly droppedColumns?: readonly string[] | undefined;
+  /** The names of its columns before the alterations that `columns` includes. */
+  readonly storedNames?: readonly string[] | undefined;
   /** Undefined if they are not certain, as for a view. */
   readonly rules?: TableRules | undefined;
   /** Set with `DeclaredTables.asksForData`. */

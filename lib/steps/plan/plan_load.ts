@@ -71,10 +71,7 @@ function planTable(
       : rules.mode,
     columns: columns.map(({ value }) => value),
     ...existing && {
-      existingColumns: [
-        ...existing.columns.map(({ name }) => name),
-        ...existing.droppedColumns ?? [],
-      ],
+      existingColumns: existing.storedNames ?? existing.columns.map(({ name }) => name),
     },
     ...asksForData && hasData !== undefined ? { hasData } : {},
   };

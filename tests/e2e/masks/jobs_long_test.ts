@@ -91,6 +91,28 @@ Deno.test("a table that gains a column stops, and the others are synced", async 
   assert.deepEqual(await shop.target.run("select * from staff"), []);
 });
 
+Deno.test("a table stops at a new column with a name like that of a masked one", async () => {
+  for (const mode of [["--sync"], ["--cursor=id", "--data-dir=state"]]) {
+    await using shop = await openShop();
+    const run = (...flags: string[]) =>
+      copy(shop.path, ["shop.db", "bi.db", ...mode, "--mask=customer.email=stars", ...flags]);
+    await shop.source.run("alter table customer add work_email");
+    assert.equal((await run()).code, 0);
+    await shop.source.run(`alter table customer rename email to email_old;
+      alter table customer add email; insert into customer (id, email_old) values (2, 'eve@x.org');
+      insert into staff values (2, 'joe@x.org')`);
+    const { code, err } = await run();
+    assert.match(err, /new column email_old, .* add --mask customer\.email_old=stars/);
+    assert.equal(code, 1);
+    assert.doesNotMatch(await read(shop.path, "bi.db"), /(ann|eve)@x/);
+    assert.deepEqual(await shop.target.run("select count(*) from staff"), ["2"]);
+    const mended = await run("--mask=customer.email_old=stars");
+    assert.equal(mended.code, 0, mended.err);
+    const last = "select email_old from customer where id = 2";
+    assert.deepEqual(await shop.target.run(last), ["*********"]);
+  }
+});
+
 Deno.test("a name in fields is refused when one of two tables loses it", async () => {
   const sinks = [
     `sqlite: { path: bi.db, table: "${TABLE}", create: true }`,

@@ -11,6 +11,9 @@ const TABLES = `create table t (id int primary key, email text); insert into t v
 const BOTH = { tables: ["t", "staff"] };
 const RENAME = "alter table t rename email to contact; insert into t values (2, 'c@x')";
 
+const REUSE = `alter table t rename email to email_old; alter table t add email text;
+  insert into t values (2, 'c@x')`;
+
 const stars = (column: string) => `select id, repeat('*', length(${column})) from t order by 1`;
 
 async function assertNoAddress(m: TestMirror): Promise<void> {
@@ -41,6 +44,39 @@ const CASES: Cases = {
     await m.from("alter table t rename contact to other; insert into t values (4, 'd@x')");
     await m.says(/table t has no column contact/);
     await assertNoAddress(m);
+  },
+
+  async "a renamed column whose name is used again blocks the mirror"(m) {
+    const apply = (...columns: string[]) => m.apply(BOTH, {}, { steps: [{ mask: { columns } }] });
+    await m.from(TABLES);
+    await apply("t.email");
+    await m.equal(stars("email"), "select * from t");
+    await m.from(REUSE);
+    await m.says(/table t has the new column email_old/);
+    await assertNoAddress(m);
+    await apply("t.email", "t.email_old");
+    await m.equal(stars("email_old"), "select id, email_old from t order by 1");
+  },
+
+  async "a polled table blocks at a new column that is similar to a masked one"(m) {
+    const path = join(m.mirrors.folder, `${m.name}.jsonl`);
+    const url = m.mirrors.urlOf(`${m.name}_from`);
+    const apply = (more: object) =>
+      m.apply({}, {}, {
+        source: { postgres: { url, table: "t", interval: "100ms" } },
+        steps: [{ mask: { columns: ["t.email"], ...more } }],
+        sink: { file: path },
+      });
+    await m.from(TABLES);
+    await apply({});
+    await linesOf(path, 1);
+    await m.from(REUSE);
+    await m.says(/table t has the new column email_old/);
+    await m.whileStopped(() => Promise.resolve());
+    await m.says(/table t has the new column email_old/);
+    assert.doesNotMatch(await Deno.readTextFile(path), /@/);
+    await apply({ ignore: ["t.email_old"] });
+    assert.match(await linesOf(path, 2), /c@x/);
   },
 
   async "an edit to a table that the source lacks blocks the mirror"(m) {

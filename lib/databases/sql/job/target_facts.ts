@@ -184,7 +184,9 @@ export class TargetReader<C extends Column> {
       }
     });
     const hasData = this.asksForData ? await this.#hasData(name) : undefined;
-    const existing = { name, columns, hasData, refusal, rules: await session.readRules(name) };
+    const storedNames = columns.map((it) => it.name);
+    const own = await session.readRules(name);
+    const existing = { name, columns, storedNames, hasData, refusal, rules: own };
     // The plan of `replace` names new columns itself.
     return alterations.filter(({ kind }) => this.syncs || kind !== "add").reduce(altered, existing);
   }
@@ -245,7 +247,6 @@ function altered(table: ExistingTable, alteration: Alteration): ExistingTable {
       return {
         ...table,
         columns: columns.filter((it) => kind !== "drop" || it.name !== name),
-        droppedColumns: [...table.droppedColumns ?? [], ...kind === "drop" ? [name] : []],
         rules: rules &&
           { ...rules, requiredColumns: rules.requiredColumns.filter((it) => it !== name) },
       };
