@@ -131,7 +131,11 @@ export const POSTGRES_CASES: Cases = {
     await m.from(`${schema}; insert into t values (1); insert into u values (1, 1)`);
     await m.to(`create role ${m.name} login; ${schema}; grant all on t, u to ${m.name}`);
     const url = m.mirrors.urlOf(`${m.name}_to`).replace(/\/\/[^@:]*/, `//${m.name}`);
-    await m.apply({ tables: ["t", "u"], targetRows: "replace" }, { url, create: false });
+    await m.apply({ tables: ["t", "u"], targetRows: "replace" }, {
+      url,
+      create: false,
+      triggers: true,
+    });
     await m.equal("table u");
     await m.post("reread", { table: "t" });
     await m.says(/would change rows of table u through a foreign key; run `grant set on parameter/);
