@@ -140,7 +140,8 @@ Deno.test("an endless line and a connection too many cost no memory and no other
     const before = usageOf(pid).peakBytes;
     await send(first, ["a\n", ...Array(500).fill("x".repeat(1 << 20)), "\nb"]);
     assert.deepEqual(await waitForLines(node, 2), ['{"line":"a"}', '{"line":"b"}']);
-    assert(usageOf(pid).peakBytes - before < 100 << 20);
+    const growth = usageOf(pid).peakBytes - before;
+    assert(growth < 100 << 20, `the peak has grown by ${growth >> 20} MiB`);
     await node.when(
       "lines",
       (it) => it.ledger.dead === 1 && /raise maxConnections/.test(JSON.stringify(it)),
