@@ -18,12 +18,17 @@ const BACKUP = "cluster.backup";
 const RUNS = "runs.json";
 
 const DEAD_LETTERS = 3;
+const INCORRECT = 4;
 const JOBS: Readonly<Record<string, object>> = {
   // Its target is a file, so only the node knows which files it has loaded.
   files: {
     source: { file: { path: "in/*.csv" } },
     steps: [{ parse: { id: "number" } }],
     sink: { file: "days.jsonl" },
+  },
+  api: {
+    source: { poll: { url: { env: "API_URL" } } },
+    sink: { sqlite: { path: "lake.db", table: "items", key: "id", create: true } },
   },
   years: {
     schedule: { cron: "@yearly", timeZone: "Europe/Berlin" },
@@ -41,6 +46,15 @@ const UNIQUE = {
   steps: [{ dedupe: { key: "id", within: "36500d" } }],
   sink: { file: "unique.jsonl" },
 };
+
+function serveItems(): Deno.HttpServer<Deno.NetAddr> {
+  const options = { hostname: "127.0.0.1", port: 0, onListen: () => {} };
+  return Deno.serve(options, () => Response.json([{ id: 1 }, { id: 2 }]));
+}
+
+function envOf({ addr }: Deno.HttpServer<Deno.NetAddr>): Record<string, string> {
+  return { API_URL: `http://127.0.0.1:${addr.port}/items` };
+}
 
 async function readIds(program: Program, file: string): Promise<number[]> {
   const text = await Deno.readTextFile(join(program.cwd, file)).catch(() => "");
@@ -71,8 +85,9 @@ export async function fillSchedules(program: Program): Promise<void> {
   );
   await Deno.writeTextFile(path("jobs.yaml"), manifests.join("\n---\n"));
 
+  await using api = serveItems();
   // The node reads most of its state from a snapshot.
-  const env = { CONVEYOR_CLUSTER__SNAPSHOT_INTERVAL: "10" };
+  const env = { ...envOf(api), CONVEYOR_CLUSTER__SNAPSHOT_INTERVAL: "10" };
   const node = await TestNode.start({ dataDir: "data", env, program });
   const server = `--server=${node.address}`;
   try {
@@ -80,6 +95,7 @@ export async function fillSchedules(program: Program): Promise<void> {
     // A later version must not find a slot that is due.
     await runOn(node, program, "pause", "job", "years");
     await expect(DEAD_LETTERS, `run job files ${server}`);
+    await expect(0, `run job api ${server}`);
     await expect(1, `run job years --from 2020-01-01 --to 2021-01-01 ${server}`);
     await lake("create table sales (day date)");
     await expect(0, `run job years --from 2021-01-01 --to 2022-01-01 ${server}`);
@@ -100,7 +116,9 @@ export async function checkSchedules(
 ): Promise<void> {
   const { path, lake, addFile, expect } = openFolder(program);
   if (from === "backup") await expect(0, `restore ${BACKUP} --data-dir new`);
-  const node = await TestNode.start({ dataDir: from === "backup" ? "new" : "data", program });
+  await using api = serveItems();
+  const dataDir = from === "backup" ? "new" : "data";
+  const node = await TestNode.start({ dataDir, env: envOf(api), program });
   const server = `--server=${node.address}`;
   try {
     const runs = await runOn(node, program, "get", "runs", "-o", "json");
@@ -121,6 +139,10 @@ export async function checkSchedules(
     assert.deepEqual(await readIds(program, "days.jsonl"), [1, 2]);
     await expect(0, `run job years --from 2020-01-01 --to 2021-01-01 ${server}`);
     assert.deepEqual(await lake("select day from sales order by 1"), ["2020-06-01", "2021-06-01"]);
+
+    // Only the stored size of the table shows that it has shrunk.
+    await lake("delete from items where id = 1");
+    await expect(INCORRECT, `run job api ${server}`);
 
     // A backup has no keys of `dedupe`.
     if (from === "backup") return;
