@@ -24,7 +24,8 @@ export class StormTable {
 
   /** The stages from the sources to the table. */
   get stages(): Stage[] {
-    const url = `postgres://postgres@${this.host}:${this.proxy.port}/postgres`;
+    // The addresses of the lab count as public.
+    const url = `postgres://postgres@${this.host}:${this.proxy.port}/postgres?sslmode=disable`;
     const place = "record.source_id + '/' + string(record.partition)";
     return [{
       id: "keep",
