@@ -65,7 +65,14 @@ export async function testNewFiles(t: Deno.TestContext, target: Target): Promise
     const refused = await load();
     assert.equal(refused.code, 1);
     assert.match(refused.err, /table sales is missing or empty, .* add --from-start/);
-    const again = await load("--from-start", "--read", "dateOrder=dmy");
+    const fromStart = ["--from-start", "--read", "dateOrder=dmy"];
+    const incomplete = await load(...fromStart);
+    assert.equal(incomplete.code, 1);
+    assert.match(
+      incomplete.err,
+      /loaded files that are gone: a\.csv; .* --from-start and --append/,
+    );
+    const again = await load(...fromStart, "--append");
     assert.equal(again.code, 0, again.err);
     assert.deepEqual(await run("select id from sales order by id"), ["2", "3"]);
   });
