@@ -16,8 +16,10 @@ export const RELEASE_0_6_0 = "d1dce35c";
 export const RELEASE_0_7_0 = "079193b3";
 export const RELEASE_0_8_0 = "8810612c";
 
-/** Packages that only releases import. */
+/** Packages that only releases import, or whose later versions hide a file that they import. */
 const FORMER_IMPORTS = {
+  "@nats-io/jetstream": "npm:@nats-io/jetstream@3.4.0",
+  "@nats-io/transport-node": "npm:@nats-io/transport-node@3.4.0",
   "cli-table3": "npm:cli-table3@0.6.5",
   "d3-time-format": "npm:d3-time-format@4.1.0",
   "string-width": "npm:string-width@8.1.0",
