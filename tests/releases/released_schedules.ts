@@ -20,7 +20,7 @@ const RUNS = "runs.json";
 const DEAD_LETTERS = 3;
 const INCORRECT = 4;
 const JOBS: Readonly<Record<string, object>> = {
-  // Its target is a file, so only the node knows which files it has loaded.
+  // This job writes a file, so its list of loads is only in the state of the node.
   files: {
     source: { file: { path: "in/*.csv" } },
     steps: [{ parse: { id: "number" } }],

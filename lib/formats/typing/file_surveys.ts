@@ -87,7 +87,9 @@ export class FileSurveys {
         const { survey, marks } = variant;
         if (stated !== undefined) survey.follow(stated);
         if (notation !== undefined && !isMixed) survey.follow(notation);
-        const verdict = { ...survey.judge({ ...marks, markRemedy }), ignoresMark };
+        // `1.250` alone does not show that `decimalMark: ","` is wrong for its file.
+        const doubtsPoint = marks.doubtsPoint || (ignoresMark && !marks.doubtsComma);
+        const verdict = { ...survey.judge({ ...marks, doubtsPoint, markRemedy }), ignoresMark };
         verdicts.set(variant, withKeptType(verdict, facts.kept));
       }
     }

@@ -51,10 +51,11 @@ Deno.test("the notation of earlier runs decides, unless files disagree or have a
   assert.match(runAll([",", "1"], [";", "23,1"], [",", "1.250"]), / 1.250$/);
 });
 
-Deno.test("decimalMark makes no thousands of a fraction in files with the other delimiter", () => {
+Deno.test("decimalMark leaves 1.250 ambiguous in files with the other delimiter, unless they show their mark", () => {
   const comma = { detectTypes: true, decimalMark: "," } as const;
-  assert.match(runWith(comma, [[";", "23,1"], [",", "1.250"]]), /,3\) 1.250$/);
-  assert.match(runWith(comma, [[",", "1"], [";", "23,1"], [",", "1.250"]]), /,3\) 1.250$/);
+  assert.equal(runWith(comma, [[";", "23,1"], [",", "1.250"]]), 'string "1.250"');
+  assert.equal(runWith(comma, [[",", "1"], [";", "23,1"], [",", "1.250"]]), 'string "1.250"');
+  assert.match(runWith(comma, [[";", "23,1"], [",", "2.5", "1.250"]]), /,3\) 2.5,1.250$/);
   assert.match(runWith(comma, [[",", "1"], [";", "1.250"]]), / 1250$/);
   assert.match(runWith(comma, [[",", "1.250"]]), / 1250$/);
   const point = { detectTypes: true, decimalMark: "." } as const;
