@@ -1,3 +1,4 @@
+import type { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
 import { type Channel, type ChannelModel, connect } from "amqplib";
 import { messageOf, splitUrl, STEP_LIMITS } from "../../base/mod.ts";
@@ -5,6 +6,7 @@ import { loginOf, type ServerOptions } from "../../steps/login_options.ts";
 import { tlsOf } from "../../steps/servers/options.ts";
 import { ServerLink } from "../../steps/servers/server_link.ts";
 import type { WaitContext } from "../../steps/time_limit.ts";
+import { decodeProperties } from "./properties.ts";
 import { type Endpoint, parseAddress } from "./url.ts";
 
 /** The reply codes of AMQP. */
@@ -12,6 +14,9 @@ export const CODES = { accessRefused: 403, notFound: 404, preconditionFailed: 40
 
 /** After two silent intervals, the server returns the messages of a node that has vanished. */
 const HEARTBEAT_SECS = 15;
+/** A frame has a type, a channel, the size of its payload, the payload and an end mark. */
+const FRAME_SIZE_OFFSET = 3;
+const FRAME_OVERHEAD = 8;
 
 /** A connection, and what the server has said about it. */
 export class Client {
@@ -25,6 +30,7 @@ export class Client {
   constructor(readonly model: ChannelModel) {
     this.#socket = Reflect.get(model.connection, "stream");
     joinWrites(this.#socket);
+    decodeExactly(model.connection as unknown as FrameSource);
     model.on("error", (error: Error) => this.failure ??= error);
     model.on("close", (error?: Error) => this.failure ??= error ?? new Error("connection closed"));
     model.on("blocked", (reason: string) => this.blockage = reason);
@@ -67,6 +73,27 @@ function joinWrites(socket: Socket): void {
       queueMicrotask(() => socket.uncork());
     }
     return write(chunk);
+  };
+}
+
+/** The part of the client's connection that reads frames. Only a content header has a `size`. */
+type FrameSource = {
+  readonly unparsed: { readonly bytes: Buffer };
+  recvFrame(): false | { readonly size?: number; readonly fields: object };
+};
+
+function decodeExactly(connection: FrameSource): void {
+  const receive = connection.recvFrame.bind(connection);
+  connection.recvFrame = () => {
+    const { bytes } = connection.unparsed;
+    const frame = receive();
+    // For an incomplete frame, the client reads more and calls this function again.
+    const wasComplete = bytes.length > FRAME_OVERHEAD &&
+      bytes.length >= FRAME_OVERHEAD + bytes.readUInt32BE(FRAME_SIZE_OFFSET);
+    if (frame && frame.size !== undefined && wasComplete) {
+      Object.assign(frame.fields, decodeProperties(bytes));
+    }
+    return frame;
   };
 }
 

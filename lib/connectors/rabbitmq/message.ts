@@ -1,10 +1,11 @@
 /** Converts between the messages of AMQP and records. */
-import { Buffer, isUtf8 } from "node:buffer";
+import { Buffer } from "node:buffer";
 import type { Message, Options } from "amqplib";
 import { formatValue } from "../../base/config/mod.ts";
 import { RecordError, type StepRecord } from "../../model/record/mod.ts";
 import type { QueueMessage } from "../../steps/queues/queue.ts";
 import { RABBITMQ_LIMITS } from "./limits.ts";
+import type { FieldValue } from "./properties.ts";
 
 const PREFIX = "amqp.";
 /** The properties that travel as metadata. The server obeys the others, such as `expiration` and `userId`. */
@@ -26,6 +27,8 @@ const OF_SERVER =
 const MAX_SECONDS = 1e11;
 /** A later time is in another unit, and no date. */
 const MAX_MS = 1e14;
+/** The client would round a higher one. */
+const MAX_TIMESTAMP = Number.MAX_SAFE_INTEGER;
 
 export type Publish = {
   readonly position: number;
@@ -36,23 +39,15 @@ export type Publish = {
 
 type Content = QueueMessage<unknown>["content"];
 
-/** `onChanged` is called for a header or property that the client has not decoded exactly. */
-export function toContent(
-  { content, fields, properties }: Message,
-  onChanged: (header: string) => void,
-): Content {
+/** `properties` are those of `decodeProperties`. */
+export function toContent({ content, fields, properties }: Message): Content {
   let metadata: Map<string, string> | undefined;
   for (const [name, value] of Object.entries(properties.headers ?? {})) {
-    const text = toText(value);
-    const isRounded = Number.isInteger(value) && !Number.isSafeInteger(value);
-    if (isRounded || text.includes("\ufffd")) onChanged(name);
-    (metadata ??= new Map()).set(name, text);
+    (metadata ??= new Map()).set(name, toText(value));
   }
   for (const name of PROPERTIES) {
     const value: unknown = properties[name];
-    if (value === undefined) continue;
-    if (String(value).includes("\ufffd")) onChanged(PREFIX + name);
-    (metadata ??= new Map()).set(PREFIX + name, String(value));
+    if (value !== undefined) (metadata ??= new Map()).set(PREFIX + name, String(value));
   }
   const time = Number(properties.timestamp);
   const timeMs = time < MAX_SECONDS ? 1_000 * time : time;
@@ -64,25 +59,15 @@ export function toContent(
   };
 }
 
-function toText(value: unknown): string {
-  const plain = toPlain(value);
-  return typeof plain === "string" ? plain : JSON.stringify(plain);
+function toText(value: FieldValue): string {
+  return typeof value === "string" ? value : toJson(value);
 }
 
-/** The client marks timestamps and decimals with the field `!`. */
-function toPlain(value: unknown): unknown {
-  if (Buffer.isBuffer(value)) return value.toString(isUtf8(value) ? "utf8" : "base64");
-  if (Array.isArray(value)) return value.map(toPlain);
-  if (typeof value !== "object" || value === null) return value;
-  const { "!": type, value: inner } = value as Record<string, unknown>;
-  if (type === "timestamp") return inner;
-  if (type === "decimal") {
-    const { digits, places } = inner as { readonly digits: number; readonly places: number };
-    // The client reads the digits without their sign, which other clients write.
-    return Number(`${digits | 0}e-${places}`);
-  }
-  const fields = Object.entries(type === "table" ? inner as object : value);
-  return Object.fromEntries(fields.map(([name, it]) => [name, toPlain(it)]));
+function toJson(value: FieldValue): string {
+  if (typeof value === "bigint") return String(value);
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(toJson)}]`;
+  return `{${Object.entries(value).map(([name, it]) => `${JSON.stringify(name)}:${toJson(it)}`)}}`;
 }
 
 /** Throws RecordError. */
@@ -93,7 +78,7 @@ export function toPublishOptions({ metadata }: StepRecord): Options.Publish {
   for (const [name, value] of metadata) {
     const property = PROPERTIES.find((it) => name === PREFIX + it);
     if (property === "priority") options.priority = toNumber(name, value, 255);
-    else if (property === "timestamp") options.timestamp = toNumber(name, value, 2 ** 63);
+    else if (property === "timestamp") options.timestamp = toNumber(name, value, MAX_TIMESTAMP);
     else if (property !== undefined) options[property] = checkLength(`the metadata ${name}`, value);
     else if (!OF_SERVER.test(name)) {
       checkLength("the name of a metadata entry", name);

@@ -1,5 +1,4 @@
 import type { Channel, ConsumeMessage } from "amqplib";
-import { formatValue } from "../../base/config/mod.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { unpackMessage } from "../../formats/message_encoding.ts";
 import { consumeQueue } from "../../steps/queues/consume_queue.ts";
@@ -163,7 +162,7 @@ class RabbitQueue implements Queue<Receipt> {
     const { fields: { redelivered }, properties: { headers } } = message;
     if (headers?.["x-stream-offset"] !== undefined) throw toStreamError(this.queue);
     return {
-      content: unpackMessage(toContent(message, this.#onChangedHeader)),
+      content: unpackMessage(toContent(message)),
       id: undefined,
       isRedelivered: redelivered,
       receipt: { ...toDelivery(message), returnCount: Number(headers?.["x-delivery-count"]) || 0 },
@@ -182,17 +181,6 @@ class RabbitQueue implements Queue<Receipt> {
       remedy: "send the messages again",
     });
   }
-
-  readonly #onChangedHeader = (name: string): void =>
-    void this.context.status.report({
-      kind: "count",
-      code: "format_doubtful",
-      key: "headers",
-      unit: "value",
-      count: 1,
-      text: `above 2^53 or not UTF-8, and can be changed, first in ${formatValue(name)}`,
-      remedy: "if you need such a header, have it sent as text",
-    });
 }
 
 function toDelivery({ fields, content }: ConsumeMessage): Delivery {

@@ -12,7 +12,7 @@ export const RABBITMQ_SOURCE = source({
 The body becomes the payload, the routing key \`record.type\`, and the timestamp the event time. Headers become metadata: a list or
 table as JSON, and bytes that are not UTF-8 in base64. So do these properties: \`amqp.contentType\`, \`amqp.contentEncoding\`,
 \`amqp.messageId\`, \`amqp.correlationId\`, \`amqp.replyTo\`, \`amqp.type\`, \`amqp.appId\`, \`amqp.priority\` and \`amqp.timestamp\`.
-A [compressed body](../queues.md#compressed-messages) is unpacked. A header with an integer above 2^53 or invalid text can change, with a warning.
+A [compressed body](../queues.md#compressed-messages) is unpacked.
 
 A message that is larger than a record is rejected, so the queue's dead-letter
 exchange gets all of it.
