@@ -14,7 +14,7 @@ const NOT_UTF8: Notice = {
   key: "not UTF-8",
   count: 1,
   unit: "record",
-  text: "given U+FFFD for bytes that are not UTF-8; send UTF-8, or set format to raw to keep them",
+  text: "given U+FFFD for bytes that are not UTF-8; their field base64 has the original",
 };
 
 /** The result shares no memory with the frame. */
@@ -26,7 +26,8 @@ export function toContent(
 ): Content {
   const unchanged = (error?: string): Content => ({ payload: Buffer.from(bytes), error });
   if (error !== undefined || format === "raw") return unchanged(error);
-  if (!isUtf8(bytes)) {
+  const base64 = isUtf8(bytes) ? undefined : bytes.toString("base64");
+  if (base64 !== undefined) {
     if (format === "text" || format === "syslog") status.report(NOT_UTF8);
     else return unchanged("the message is not UTF-8, as JSON must be; set format to text or raw");
   }
@@ -40,12 +41,13 @@ export function toContent(
         `the line is not JSON: ${describeJsonError(text)}; set format to text or syslog`,
       );
     case "text":
-      return { payload: Buffer.from(JSON.stringify({ line: text })) };
+      return { payload: Buffer.from(JSON.stringify({ line: text, base64 })) };
     case "syslog": {
       // Python's handler ends each message with a null character.
       const message = parseSyslog(text.endsWith("\0") ? text.slice(0, -1) : text, zone, nowMs);
       const eventTimeMs = message.time === null ? undefined : Date.parse(message.time);
-      return { payload: Buffer.from(JSON.stringify(message)), eventTimeMs };
+      const fields = base64 === undefined ? message : { ...message, base64 };
+      return { payload: Buffer.from(JSON.stringify(fields)), eventTimeMs };
     }
   }
 }

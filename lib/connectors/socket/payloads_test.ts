@@ -4,14 +4,16 @@ import { systemClock } from "../../base/system.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { toContent } from "./payloads.ts";
 
-Deno.test("bytes that are not UTF-8 are replaced and counted, except in JSON", () => {
+Deno.test("bytes that are not UTF-8 are replaced, counted and kept in base64, except in JSON", () => {
   const status = new StageNotices(systemClock);
   const bytes = Buffer.from('"Zoë left"', "latin1");
   for (const format of ["text", "syslog"] as const) {
     const { payload, error } = toContent({ bytes }, { format }, 0, status);
     assert.equal(error, undefined);
     assert.match(String(payload), /^{.*Zo\ufffd left/);
-    toContent({ bytes: Buffer.from("\ufffd") }, { format }, 0, status);
+    assert.deepEqual(Buffer.from(JSON.parse(String(payload)).base64, "base64"), bytes);
+    const valid = toContent({ bytes: Buffer.from("\ufffd") }, { format }, 0, status);
+    assert.doesNotMatch(String(valid.payload), /base64/);
   }
   assert.match(toContent({ bytes }, { format: "json" }, 0, status).error ?? "", /not UTF-8/);
   assert.match(status.warnings.join(), /^2 records were given U\+FFFD/);
