@@ -243,7 +243,7 @@ class Group implements Queue<string> {
   #reportDoubt(count: number, cause: string): void {
     this.context.status.report({
       kind: "warning",
-      code: "input_left_out",
+      code: "input_missed",
       isEvent: true,
       key: "uncounted",
       text: `${this.name} may have missed ${count} entries that are gone; ${cause}`,

@@ -26,7 +26,7 @@ function startSource(name: string, options: object) {
 async function read(name: string, options: object, count: number) {
   const { status, run } = startSource(name, options);
   const payloads = await run.waitFor(count).finally(() => run.stop());
-  return { payloads, records: run.records, warnings: status.warnings };
+  return { payloads, records: run.records, warnings: status.warnings, problems: status.problems };
 }
 
 export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>> = {
@@ -83,16 +83,17 @@ export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>
     assert.deepEqual((await read("redis", options, 1)).warnings, []);
   },
 
-  async "redis: a group without a count gets a warning for earlier trimming"({ redis }) {
+  async "redis: earlier trimming is a possible loss for a group without a count"({ redis }) {
     await redis.run("XGROUP", "CREATE", "uncounted", "g", "0", "MKSTREAM");
     await redis.add("uncounted", ["a", "b", "c"]);
     await redis.run("XTRIM", "uncounted", "MAXLEN", "1");
-    const { warnings } = await read(
+    const { warnings, problems } = await read(
       "redis",
       { url: redis.url, stream: "uncounted", group: "g" },
       1,
     );
     assertEachMatches(warnings, [/may have missed 2 entries/]);
+    assert.equal(problems[0]!.code, "input_missed");
   },
 
   async "nats: messages that are returned for the last time are a loss"({ nats }) {
@@ -149,6 +150,22 @@ export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>
       timestamp: 1_700_000_000,
       headers: { n: "7", list: '[true,{"a":"ä"}]', bytes: "/w==", "x-routed-by": "test@localhost" },
     });
+  },
+
+  async "rabbitmq: an integer above 2^53 in a header arrives exactly"({ rabbit }) {
+    const channel = await rabbit.channel();
+    const queue = await rabbit.createQueue();
+    const ids = Array.from({ length: 200 }, (_, i) => 2n ** 60n + BigInt(i));
+    // The padding lets frames span reads of the socket.
+    const padding = "x".repeat(3_000);
+    for (const value of ids) {
+      channel.sendToQueue(queue, Buffer.from("a"), {
+        headers: { padding, id: { "!": "long", value } },
+      });
+    }
+    const { records, warnings } = await read("rabbitmq", { url: rabbit.url, queue }, ids.length);
+    assert.deepEqual(records.map(({ metadata }) => metadata!.get("id")), ids.map(String));
+    assert.deepEqual(warnings, []);
   },
 
   async "rabbitmq: a message that no queue takes is not delivered"({ rabbit }) {
