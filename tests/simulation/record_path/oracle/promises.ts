@@ -7,6 +7,7 @@ import {
   type Graph,
   isService,
   kindOf,
+  outputsOf,
   sourceOf,
   walk,
 } from "../graph.ts";
@@ -92,7 +93,8 @@ export class Promises {
     const graphs = this.graphsOf(record);
     const mayHaveOverflowed = isService(stageId) && !pipeline.wasProcessed(stageId, item) &&
       graphs.some(({ overflows }) => overflows);
-    if (!pipeline.hasFailedAt(stageId, item) && !mayHaveOverflowed) return [];
+    const hasFailed = pipeline.hasFailedAt(stageId, item) || outputsOf(stageId, item) === undefined;
+    if (!hasFailed && !mayHaveOverflowed) return [];
     const paths = graphs.flatMap((graph) => {
       const chain = chainBefore(graph, stageId).filter((id) => !graph.sources.includes(id));
       return chain.map((_, i) => chain.slice(i));
