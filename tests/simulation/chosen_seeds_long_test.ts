@@ -1,7 +1,14 @@
 // Runs of the simulators with orderly stops, and seeds that have found a bug.
 
 import assert from "node:assert/strict";
-import { explain, sweepBalance, sweepOrderly, sweepSources, sweepStops } from "./mod.ts";
+import {
+  explain,
+  sweepBalance,
+  sweepOrderly,
+  sweepRecords,
+  sweepSources,
+  sweepStops,
+} from "./mod.ts";
 
 Deno.test("a cluster evens out its work, without a repeat or a refused push", async () => {
   const { failures } = await sweepBalance({ from: 7, to: 7 });
@@ -10,6 +17,11 @@ Deno.test("a cluster evens out its work, without a repeat or a refused push", as
 
 Deno.test("a single node that becomes a cluster repeats no post", async () => {
   const { failures } = await sweepBalance({ from: 32, to: 32 });
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+});
+
+Deno.test("a single node that becomes a cluster keeps the order of records without numbers", async () => {
+  const { failures } = await sweepRecords({ from: 891050628, to: 891050628 });
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
 

@@ -114,6 +114,8 @@ export class Mover {
     const partition = buffer.findPartition(move.sourceId, move.partition);
     if (partition?.epoch !== move.epoch || isEnding()) return true;
     if (partition.hasEarlierOwners || partition.isRewinding || partition.isRenumbering) return true;
+    // The next owner would number new records before these.
+    if (this.options.records.copies.placement.hasOlderRecords(partition)) return true;
     // A stream that has resumed continues only if the offset has reached its last record.
     if (partition.endsWithRejected) return true;
     if (findMobility(plane.localState, pipelines, move.sourceId) !== "movable") return true;

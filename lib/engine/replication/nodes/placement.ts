@@ -133,12 +133,18 @@ export class CopyPlacement implements Placement {
     return second === undefined && owner !== undefined && !copies && !isWorker(workers, owner);
   }
 
+  /** Whether a partition of an internal source waits for records that this node accepted without a number. */
+  hasOlderRecords({ sourceId, number }: Partition): boolean {
+    if (!isInternalSource(sourceId)) return false;
+    const older = this.options.buffer.findPartition(publicSourceOf(sourceId), number);
+    return older?.unnumbered.isEmpty === false;
+  }
+
   /** Older records get their numbers first, and other nodes may still bring idempotency keys. */
   mayNumber(partition: Partition): boolean {
-    const { buffer, clock } = this.options;
-    const { sourceId, number, epoch } = partition;
-    const older = buffer.findPartition(publicSourceOf(sourceId), number)?.unnumbered;
-    if (older?.isEmpty === false) return false;
+    const { clock } = this.options;
+    const { epoch } = partition;
+    if (this.hasOlderRecords(partition)) return false;
     if (!partition.hasEarlierOwners) return true;
     const now = clock.monotonic();
     const last = this.#waits.get(partition);
