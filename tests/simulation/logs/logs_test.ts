@@ -34,6 +34,10 @@ Deno.test("a late line does not hide the next rotated file on a disk without tim
   await assertSingleLinesPass(366252372);
 });
 
+Deno.test("a rotated file that a pattern has matched raises no notice for later ones", async () => {
+  await assertLogsPass(732399845, 732399845, "memory");
+});
+
 Deno.test("a restart right after a container's record has ended does not skip to the newest file", async () => {
   for (const seed of [579401185, 61365892]) await assertLogsPass(seed, seed, "memory");
 });

@@ -49,12 +49,20 @@ export function findSuccessors(
   const isUnread = (it: Sighting): boolean => it.info.size > 0 && !it.isMatched;
   return {
     certain,
-    doubtful: later.filter((it) => judge(it) !== "other" && !certain.includes(it) && isUnread(it)),
+    doubtful: later.filter((it) =>
+      judge(it) !== "other" && !certain.includes(it) && isUnread(it) && !isOfParent(it, search)
+    ),
     late: recent.filter((it) =>
       !later.includes(it) && judge(it) === "certain" && it.head?.isCompressed === false &&
       it.info.modifiedMs > sinceMs && isUnread(it)
     ),
   };
+}
+
+/** A pattern can match a rotated file before its compression. The log that it has left accounts for the other rotated files. */
+function isOfParent({ path = "" }: Sighting, search: Search): boolean {
+  return parseName(search.path, path) === undefined &&
+    search.parents.some(({ name }) => parseName(name, path) !== undefined);
 }
 
 /** Whether a name is that of a rotated file of the log. */
