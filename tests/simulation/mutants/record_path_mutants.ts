@@ -1,5 +1,5 @@
 /** Bugs in the record store, in dead letters and in ownership. Most of them were in a release. */
-import { STORAGE_LIMITS } from "../../../lib/base/mod.ts";
+import { DELIVERY_LIMITS, STORAGE_LIMITS } from "../../../lib/base/mod.ts";
 import { MemberRequestHandler } from "../../../lib/engine/all_nodes/member_requests.ts";
 import { Epochs } from "../../../lib/engine/replication/epochs.ts";
 import { NodeStart } from "../../../lib/engine/replication/nodes/node_start.ts";
@@ -85,11 +85,15 @@ export const STORE_MUTANTS: readonly RecordPathMutant[] = [
     scenario: { ...ALONE, features: ["refusals", "discards", "unnumbered records"] },
     foundBy: [CHECKS.loss],
     apply: () =>
-      patch(RecordSelection.prototype, "match", (original) =>
-        function (letter) {
-          const isUnnumbered = new TextDecoder().decode(letter.info).includes('"sequence":"0"');
-          return original.call(this, letter) ?? (isUnnumbered ? letter.payload : undefined);
-        }),
+      all(
+        // The index would leave out the dead letters that only the bug matches.
+        patchValue(DELIVERY_LIMITS, "indexedLetters", 0),
+        patch(RecordSelection.prototype, "match", (original) =>
+          function (letter) {
+            const isUnnumbered = new TextDecoder().decode(letter.info).includes('"sequence":"0"');
+            return original.call(this, letter) ?? (isUnnumbered ? letter.payload : undefined);
+          }),
+      ),
   },
   {
     name: "a replayed record that overflows becomes a dead letter of the source",
