@@ -32,6 +32,8 @@ export class FolderHistory {
   readonly #events: Deck<typeof EVENTS[number]>;
   /** The files whose upload has stopped before the end. */
   #cutFiles: { file: InputFile; rows: Row[] }[] = [];
+  /** Set before a restore of the target, after which a file is known only by its name or its whole content. */
+  #changes: Map<InputFile, "grow" | "rename"> | undefined;
   #count = 0;
 
   constructor(private readonly random: Random, private readonly folder: string) {
@@ -53,13 +55,18 @@ export class FolderHistory {
     await this.#grow(this.#newFile());
   }
 
+  startDay(endsWithRestore: boolean): void {
+    this.#changes = endsWithRestore ? new Map() : undefined;
+  }
+
   /** Returns a line for the log. */
   async change(): Promise<string> {
     const event = this.#events.draw();
     if (event === "arrive") return `${event} ${await this.#grow(this.#newFile())}`;
     if (event === "arrive cut") return `${event} ${await this.#arriveCut()}`;
     const fitting = [...this.#files].filter((it) => {
-      if (event === "grow") return !it.hasCopy;
+      if (event === "grow") return !it.hasCopy && this.#changes?.get(it) !== "rename";
+      if (event === "rename") return this.#changes?.get(it) !== "grow";
       if (event === "compress") return it.name.endsWith(".csv");
       return event !== "remove" || it.isSafe;
     });
@@ -67,6 +74,7 @@ export class FolderHistory {
     const file = this.random.pick(fitting);
     const line = `${event} ${file.name}`;
     const path = join(this.folder, file.name);
+    if (event === "grow" || event === "rename") this.#changes?.set(file, event);
     switch (event) {
       case "grow":
         await this.#grow(file);

@@ -14,7 +14,7 @@ import { type JobRun, runLogged } from "./run.ts";
 type Input = {
   readonly mode: "files" | "cursor";
   readonly args: readonly string[];
-  passDay(): Promise<void>;
+  passDay(endsWithRestore: boolean): Promise<void>;
   addMany(): Promise<void>;
   /** Returns the tables under their names in the target. */
   read(): Promise<Contents[]>;
@@ -40,7 +40,8 @@ export async function runFiles(run: JobRun): Promise<void> {
   await runNights(run, {
     mode: "files",
     args: ["in/*", run.target.location, "--into", history.contents.name],
-    async passDay() {
+    async passDay(endsWithRestore) {
+      history.startDay(endsWithRestore);
       await history.completeUploads();
       for (let i = 0; i < 3; i++) run.log.push(await history.change());
     },
@@ -86,7 +87,7 @@ async function runNights(run: JobRun, input: Input): Promise<void> {
   for (let night = 0; night < run.length; night++) {
     const fault = FAULTS[night] ?? random.pick(FAULTS.slice(1));
     log.push(`== night ${night}: ${fault}`);
-    await input.passDay();
+    await input.passDay(fault === "restore target");
     if (fault === "restore target") {
       await restoreTables(target, [...backup.keys()], [...model.keys()]);
       model = new Map(backup);
