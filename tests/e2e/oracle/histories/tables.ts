@@ -58,6 +58,8 @@ export type TableOptions = {
   readonly targets: readonly Dialect[];
   /** The events that the mode does not promise to follow. */
   readonly without: readonly TableEvent[];
+  /** Whether the client may start a new binary log. */
+  readonly isAdmin?: boolean;
   readonly hasCursors?: boolean;
   /** Whether PostgreSQL has the tables in the publication `p`. */
   readonly isPublished?: boolean;
@@ -346,7 +348,8 @@ export class TableHistory {
 
   #changeKey(table: Table): string[] {
     if (this.#dialect === "sqlite") return [];
-    if (table.key.length === 0) return this.#dialect === "mysql" ? ["flush binary logs"] : [];
+    const canFlush = this.#dialect === "mysql" && this.options.isAdmin;
+    if (table.key.length === 0) return canFlush ? ["flush binary logs"] : [];
     const alter = `alter table ${table.name}`;
     table.key = table.key.length === 1 ? ["shop", "id"] : ["id"];
     const add = `add primary key (${table.key})`;

@@ -44,6 +44,7 @@ export async function runMirror(run: MirrorRun): Promise<void> {
   const history = new TableHistory(random, source, {
     targets: dialects,
     without: ["insert many"],
+    isAdmin: true,
     isPublished,
   });
   await runLogged(run, source, history.setUp());
