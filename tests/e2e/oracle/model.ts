@@ -52,7 +52,7 @@ function expectRows(mode: Mode, before: readonly Row[], input: Contents): readon
     case "append":
       return [...before, ...input.rows];
     case "key":
-      return upsert(before, input.rows, input.key.length > 0 ? input.key : ["id"]);
+      return upsert(before, input.rows, ["id"]);
     case "cursor":
       return input.hasCursor ? upsert(before, input.rows, input.key) : input.rows;
     case "masked":
