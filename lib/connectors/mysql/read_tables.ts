@@ -141,11 +141,11 @@ class Session {
       : table.facts.isView
       ? `view ${table.name}`
       : undefined;
-    const from = `${
-      table ? quoteTable(table.sqlName) : `(${parseQuery(options.query ?? "", client.server).text})`
-    } t`;
+    const from = table
+      ? quoteTable(table.sqlName)
+      : `(${parseQuery(options.query ?? "", client.server).text}) t`;
     const isInZone = subject !== undefined && await this.#enter();
-    const list = table && options.excludeColumns ? table.columns.map(columnOf) : "t.*";
+    const list = table && options.excludeColumns ? table.columns.map(columnOf) : "*";
     const describe = async (): Promise<NamedColumn[]> =>
       (await client.link.describe(`select ${list} from ${from}`, client.wait).catch(
         explainRepeatedName,
@@ -234,9 +234,7 @@ class Session {
   ): AsyncGenerator<OrderedRows> {
     const { scanner, scanner: { client }, status } = this;
     if (subject !== undefined && columns[0]?.isInZone) {
-      const rows = this.rules.form === "whole"
-        ? from
-        : `(select t.* ${clausesOf({ from }, scan)}) t`;
+      const rows = this.rules.form === "whole" ? from : `(select * ${clausesOf({ from }, scan)}) t`;
       const result: Result = {
         subject,
         columns: columns.map((it) => [columnOf({ name: it.name }), it]),

@@ -110,8 +110,7 @@ export class MysqlScanner implements Scanner<Table> {
 
   /** Writers wait until the rows are read, as they do for every `select` of such a table. */
   async #lockRows(table: Table): Promise<bigint> {
-    const name = quoteTable(table.sqlName);
-    await lockTables(this.client, table, `${name} read, ${name} as t read`);
+    await lockTable(this.client, table);
     this.#isLocking = true;
     return (await readEnd(this.client)).lsn;
   }
@@ -123,7 +122,7 @@ export class MysqlScanner implements Scanner<Table> {
     using link = await this.database.connect(wait.signal);
     const holder = new Client(link, wait);
     await holder.execute("set lock_wait_timeout = 1");
-    await lockTables(holder, table, `${quoteTable(table.sqlName)} read`);
+    await lockTable(holder, table);
     await takeSnapshot(this.client);
     return (await readEnd(holder)).lsn;
   }
@@ -151,9 +150,7 @@ export class MysqlScanner implements Scanner<Table> {
     const rest = after.length > 0
       ? compareKey(key.map((it) => [columnOf(it), it]), ">", after)
       : "true";
-    const select = `select ${listOf(table.columns)} from ${
-      quoteTable(table.sqlName)
-    } t where ${rest}
+    const select = `select ${listOf(table.columns)} from ${quoteTable(table.sqlName)} where ${rest}
       ${key.length > 0 ? `order by ${key.map(columnOf)}` : ""} ${
       limit < Infinity ? `limit ${limit}` : ""
     }`;
@@ -189,8 +186,8 @@ export class MysqlScanner implements Scanner<Table> {
   }
 }
 
-async function lockTables({ execute, server }: Client, table: Table, list: string): Promise<void> {
-  await execute(`lock tables ${list}`).catch((error: unknown) => {
+async function lockTable({ execute, server }: Client, table: Table): Promise<void> {
+  await execute(`lock tables ${quoteTable(table.sqlName)} read`).catch((error: unknown) => {
     if (!DENIED.includes(errorNumber(error))) throw error;
     throw new PermanentError(
       "it has no key, so its snapshot needs a lock; add a primary key, or run " +

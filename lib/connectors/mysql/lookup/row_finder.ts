@@ -108,11 +108,11 @@ export class MysqlRowFinder implements RowFinder {
     const { table, query = "" } = this.options;
     const from = table === undefined
       ? `(${parseQuery(query, client.server).text}) t`
-      : `${quoteTable(table)} t`;
+      : quoteTable(table);
     if (table !== undefined) this.#table = await readTable(client, table, this.#table);
     const isInZone = await this.#applySettings(client);
     const found: readonly NamedColumn[] = this.#table?.columns ??
-      (await client.link.describe(`select t.* from ${from}`, client.wait)).map(toColumn);
+      (await client.link.describe(`select * from ${from}`, client.wait)).map(toColumn);
     const columns = isInZone ? found.map((it) => ({ ...it, isInZone })) : found;
     if (columns.length === 0) throw new PermanentError(`there is no table ${table}`);
     const known = this.#relation;

@@ -71,8 +71,9 @@ export class MysqlRows implements RowReader {
       view.texts?.size ? view : { ...view, columns: [] },
     );
     const { hash, keyHash } = await this.#hashesOf(view);
+    const hashes = `concat(${hash}) conveyor_hash, ${keyHash} conveyor_key`;
     const rows = await this.#query(
-      `select ${listOf([...key, ...compared])}, concat(${hash}) h, ${keyHash} b
+      `select ${listOf([...key, ...compared])}, ${hashes}
        from ${await this.#inSlice(view, key, slice)}
        ${limit === undefined ? "" : `order by ${key.map(columnOf)} limit ${limit}`}`,
     );
@@ -131,7 +132,7 @@ export class MysqlRows implements RowReader {
         const where = matches(key.map((it) => [columnOf(it), it]), literals);
         const select = `select ${listOf([...key, ...columns])} from ${
           quoteTable(table)
-        } t where ${where}`;
+        } where ${where}`;
         for (const row of await this.#run(select)) {
           const json = converters.map((convert, i) => convert(row[i] ?? ""));
           found.set(JSON.stringify(textsOf(json, key)), row.slice(key.length));
@@ -162,7 +163,7 @@ export class MysqlRows implements RowReader {
   async scan(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void> {
     const { compared } = await this.#resolve(view);
     const [select, digest] = [
-      `select ${listOf(compared)} from ${quoteTable(view.table)} t`,
+      `select ${listOf(compared)} from ${quoteTable(view.table)}`,
       digester(view, [], compared),
     ];
     await this.database.use(
@@ -239,17 +240,20 @@ function rethrow(error: unknown): never {
   throw unavailable(error);
 }
 
-/** A `timestamp` is in UTC. */
+/**
+ * A `timestamp` is in UTC. The name is not qualified, since a table must get no alias: if MariaDB has opened
+ * it under one, a later `rename column` leaves the old name in its checks and generated columns.
+ */
 export function columnOf(
   { name, family, isInZone }: Pick<NamedColumn, "name"> & Partial<NamedColumn>,
 ): string {
-  const column = `t.${quoteName(name)}`;
+  const column = quoteName(name);
   return isInZone && family === "timestamp" ? utcOf(column) : column;
 }
 
-/** A select list over the table `t`. */
+/** A select list. `order by` prefers its names to those of the table, so they have a prefix. */
 export function listOf(columns: readonly NamedColumn[]): string {
-  return columns.map((it, i) => `${textOf(columnOf(it), it)} c${i}`).join();
+  return columns.map((it, i) => `${textOf(columnOf(it), it)} conveyor_${i}`).join();
 }
 
 /** Each value is hashed alone: a joined string above max_allowed_packet would be null. */
@@ -267,7 +271,7 @@ function within({ table }: View, key: readonly MysqlColumn[], { after, upTo }: K
     });
     return ` and ${compareKey(key.map((it) => [columnOf(it), it]), operator, texts)}`;
   };
-  return `${quoteTable(table)} t where true${bound(">", after)}${bound("<=", upTo)}`;
+  return `${quoteTable(table)} where true${bound(">", after)}${bound("<=", upTo)}`;
 }
 
 function digester(

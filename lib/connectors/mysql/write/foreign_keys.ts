@@ -117,11 +117,14 @@ export async function checkForeignKeys({ rows }: Client, table: string): Promise
   for (const [name, own] of Map.groupBy(parts, ([name]) => String(name))) {
     const pairs = own.map((part) => part.map((it) => quoteName(String(it))));
     const [[, , database, parent] = []] = pairs;
-    const columns = pairs.map(([, column]) => `c.${column}`);
+    const columns = pairs.map(([, column]) => `${column}`);
+    const others = pairs.map(([, , , , other]) => other);
     const isSame = pairs.map(([, column, , , other]) => `p.${other} = c.${column}`).join(" and ");
-    const [found] = await rows(`select ${columns} from ${quoteTable(table)} c
+    // The aliases are those of subqueries, since a table must get none; see `columnOf`.
+    const [found] = await rows(`select * from (select ${columns} from ${quoteTable(table)}) c
       where ${columns.map((it) => `${it} is not null`).join(" and ")}
-        and not exists (select 1 from ${database}.${parent} p where ${isSame}) limit 1`);
+        and not exists (select 1 from (select ${others} from ${database}.${parent}) p where ${isSame})
+      limit 1`);
     if (found !== undefined) throw lacksParent(table, name, `(${found})`);
   }
 }
