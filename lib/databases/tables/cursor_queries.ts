@@ -71,7 +71,7 @@ export class CursorQueries {
       .map((condition) => `case when ${condition} then 1 else 0 end`);
     // `order by` prefers a name of the select list to that of a column, so these have a prefix.
     const list = [...flags, ...columns.map(({ textSql }) => textSql)].map((it, i) =>
-      `${it} as conveyor_${i}`
+      `${it} as __conveyor_${i}`
     );
     // A query can be much faster with a lower bound.
     const bound = this.after(name === undefined ? last : undefined);
@@ -106,7 +106,7 @@ export class CursorQueries {
     const { columns, table: { from } } = this;
     const [row] = await this.snapshot.select(
       `select ${
-        columns.map(({ textSql }, i) => `min(${textSql}) as conveyor_${i}`)
+        columns.map(({ textSql }, i) => `min(${textSql}) as __conveyor_${i}`)
       } from ${from} where ${where}
        group by ${columns.map(({ sql }) => sql)} having count(*) > 1 limit 1`,
     );

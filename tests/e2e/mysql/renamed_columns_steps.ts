@@ -41,5 +41,19 @@ export async function testRenamedColumns(t: Deno.TestContext, server: TestMysql)
       await assert.rejects(server.run("update renamed set note = 'no JSON'"), /CONSTRAINT/);
     });
   }
+
+  for (const name of ["conveyor_0", "conveyor_hash", "conveyor_key"]) {
+    await t.step(`rows are in the order of a key named ${name}`, async () => {
+      await server.run(`create table by_${name} (${name} int primary key);
+        insert into by_${name} values (2), (10), (33), (104)`);
+      const rows = await reader.listHashed(
+        { table: `by_${name}`, key: [name], columns: [] },
+        {},
+        5,
+      );
+      assert.deepEqual(rows.map(({ key }) => key), ["[2]", "[10]", "[33]", "[104]"]);
+      await server.run(`drop table by_${name}`);
+    });
+  }
   await server.run("drop table renamed_child, renamed");
 }

@@ -71,7 +71,7 @@ export class MysqlRows implements RowReader {
       view.texts?.size ? view : { ...view, columns: [] },
     );
     const { hash, keyHash } = await this.#hashesOf(view);
-    const hashes = `concat(${hash}) conveyor_hash, ${keyHash} conveyor_key`;
+    const hashes = `concat(${hash}) __conveyor_hash, ${keyHash} __conveyor_key`;
     const rows = await this.#query(
       `select ${listOf([...key, ...compared])}, ${hashes}
        from ${await this.#inSlice(view, key, slice)}
@@ -253,7 +253,7 @@ export function columnOf(
 
 /** A select list. `order by` prefers its names to those of the table, so they have a prefix. */
 export function listOf(columns: readonly NamedColumn[]): string {
-  return columns.map((it, i) => `${textOf(columnOf(it), it)} conveyor_${i}`).join();
+  return columns.map((it, i) => `${textOf(columnOf(it), it)} __conveyor_${i}`).join();
 }
 
 /** Each value is hashed alone: a joined string above max_allowed_packet would be null. */
