@@ -10,7 +10,8 @@ import { EntryDecoder, toTextIfValid } from "./entries.ts";
 import { type GroupState, readGroupState, toDepth } from "./group_state.ts";
 import { CLAIM_AFTER_MS, type SourceOptions } from "./options.ts";
 import { idBefore, NO_ID, timeOf } from "./position.ts";
-import { countTrimmed, isCountConfirmed, markAsRead, mayHaveMissed } from "./trimmed.ts";
+import type { ReadCount } from "./read_count.ts";
+import { addToReadCount, countTrimmed, isCountConfirmed, mayHaveMissed } from "./trimmed.ts";
 
 type GroupOptions = SourceOptions & { readonly group: string };
 
@@ -32,9 +33,12 @@ export function consume(
   options: GroupOptions,
   context: SourceContext,
   read: PartitionRead,
+  readCount: ReadCount,
 ): Promise<void> {
-  const open = async (client: Client): Promise<Group> =>
-    new Group(client, options, context, await createIfMissing(client, options, context));
+  const open = async (client: Client): Promise<Group> => {
+    const isNew = await createIfMissing(client, options, context);
+    return new Group(client, options, context, readCount, isNew);
+  };
   return consumeQueue(linkTo(options, context), open, read, context);
 }
 
@@ -61,6 +65,10 @@ async function createIfMissing(
   return true;
 }
 
+function idsOf(entries: readonly RawEntry[]): string[] {
+  return entries.map(([id]) => id.toString());
+}
+
 /** A consumer group. The receipt of an entry is its id. */
 class Group implements Queue<string> {
   readonly name: string;
@@ -81,6 +89,7 @@ class Group implements Queue<string> {
     private readonly client: Client,
     private readonly options: GroupOptions,
     private readonly context: SourceContext,
+    private readonly readCount: ReadCount,
     readonly isNew: boolean,
   ) {
     this.name = `the group ${options.group} of the stream ${options.stream}`;
@@ -97,6 +106,7 @@ class Group implements Queue<string> {
     while (this.#ownCursor !== undefined) {
       const entries = await this.#read(room, this.#ownCursor);
       this.#ownCursor = entries.at(-1)?.[0].toString();
+      this.readCount.notePending(idsOf(entries));
       const deleted = entries.flatMap(([id, fields]) => fields === null ? id : []);
       await this.#reportDeleted(deleted);
       await this.#sendEach(deleted.map(String), (ids) => ["XACK", ...this.#keys, ...ids]);
@@ -109,7 +119,8 @@ class Group implements Queue<string> {
       if (entries.length > 0) return this.#toMessages(entries, true);
     }
     // A read that waits would hide what is trimmed meanwhile.
-    const [state, entries] = await Promise.all([this.#readState(), this.#read(room, ">")]);
+    const [reported, entries] = await Promise.all([this.#readState(), this.#read(room, ">")]);
+    const state = await this.#restoreCount(reported, entries);
     await this.#reportTrimmed(state, entries.length);
     if (entries.length === 0) {
       const wait = ["XREAD", "COUNT", "1", "BLOCK", `${waitMs}`, "STREAMS", this.options.stream];
@@ -215,6 +226,19 @@ class Group implements Queue<string> {
     });
   }
 
+  /** Returns the state with a count that a restart of the server has not reset. */
+  async #restoreCount(reported: GroupState, fetched: readonly RawEntry[]): Promise<GroupState> {
+    const state = this.readCount.correct(reported);
+    this.readCount.noteRead(state, idsOf(fetched));
+    const { readCount = 0 } = state;
+    const missingCount = readCount - (reported.readCount ?? readCount);
+    if (missingCount > 0 && this.#lastState === undefined) {
+      const expected = readCount + fetched.length;
+      await addToReadCount(this.client, this.options, { expected, missingCount });
+    }
+    return state;
+  }
+
   async #reportTrimmed(state: GroupState, fetchedCount: number): Promise<void> {
     const { client, options, options: { stream, group } } = this;
     const goneCount = state.addedCount - state.length;
@@ -236,7 +260,8 @@ class Group implements Queue<string> {
           `${group} read them; let the stream keep more entries`,
       });
     }
-    const isMarked = await markAsRead(client, options, state, { trimmedCount, fetchedCount });
+    const raise = { expected: goneCount + fetchedCount, missingCount: trimmedCount };
+    const isMarked = await addToReadCount(client, options, raise);
     this.#reportedCount = isMarked ? 0 : trimmedCount;
   }
 

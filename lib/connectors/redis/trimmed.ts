@@ -42,14 +42,12 @@ export function mayHaveMissed(state: GroupState): boolean {
     isBefore(deliveredId, firstId ?? highestId);
 }
 
-/** `fetchedCount` entries were read after `state`. Returns false if the user may not run the script. */
-export function markAsRead(
+/** Raises the server's count by `missingCount` if it is below `expected`. Returns false if the user may not run the script. */
+export function addToReadCount(
   client: Client,
   { stream, group }: { readonly stream: string; readonly group: string },
-  state: GroupState,
-  { trimmedCount, fetchedCount }: { readonly trimmedCount: number; readonly fetchedCount: number },
+  { expected, missingCount }: { readonly expected: number; readonly missingCount: number },
 ): Promise<boolean> {
-  const expected = state.addedCount - state.length + fetchedCount;
-  const command = ["EVAL", ADD_TO_READ_COUNT, "1", stream, group, `${expected}`, `${trimmedCount}`];
+  const command = ["EVAL", ADD_TO_READ_COUNT, "1", stream, group, `${expected}`, `${missingCount}`];
   return client.sendCommand(command).then(() => true, () => false);
 }
