@@ -10,7 +10,7 @@ import { EntryDecoder, toTextIfValid } from "./entries.ts";
 import { type GroupState, readGroupState, toDepth } from "./group_state.ts";
 import { CLAIM_AFTER_MS, type SourceOptions } from "./options.ts";
 import { idBefore, NO_ID, timeOf } from "./position.ts";
-import type { ReadCount } from "./read_count.ts";
+import { ReadCount } from "./read_count.ts";
 import { addToReadCount, countTrimmed, isCountConfirmed, mayHaveMissed } from "./trimmed.ts";
 
 type GroupOptions = SourceOptions & { readonly group: string };
@@ -29,12 +29,15 @@ const AS_BYTES = { typeMapping: { [RESP_TYPES.BLOB_STRING]: Buffer } };
 const CLAIM_INTERVAL_MS: Millis = 1_000;
 const IDS_PER_COMMAND = 2_000;
 
+/** A step is created again after an error, with the same context. */
+const READ_COUNTS = new WeakMap<SourceContext, ReadCount>();
+
 export function consume(
   options: GroupOptions,
   context: SourceContext,
   read: PartitionRead,
-  readCount: ReadCount,
 ): Promise<void> {
+  const readCount = READ_COUNTS.getOrInsertComputed(context, () => new ReadCount());
   const open = async (client: Client): Promise<Group> => {
     const isNew = await createIfMissing(client, options, context);
     return new Group(client, options, context, readCount, isNew);

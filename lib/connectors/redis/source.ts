@@ -2,7 +2,6 @@ import { source } from "../../steps/define_step.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { checkGroupOptions, SOURCE_OPTIONS } from "./options.ts";
 import { earliestOffset, rewind } from "./position.ts";
-import { ReadCount } from "./read_count.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const REDIS_SOURCE = source({
@@ -31,18 +30,15 @@ a failover loses entries that were read. Reading continues with what is there.`,
   input: ({ group }) => group === undefined ? "stable" : "transient",
   queue: { isUsed: ({ group }) => group !== undefined },
   exactlyOnce: { rewind, earliestOffset },
-  create(options, context) {
-    const readCount = new ReadCount();
-    return {
-      async run(read) {
-        const { group } = options;
-        if (group !== undefined) {
-          const { consume } = await import("./group.ts");
-          return await consume({ ...options, group }, context, read, readCount);
-        }
-        const { StreamReader } = await import("./reader.ts");
-        await new StreamReader(options, context, read).run();
-      },
-    };
-  },
+  create: (options, context) => ({
+    async run(read) {
+      const { group } = options;
+      if (group !== undefined) {
+        const { consume } = await import("./group.ts");
+        return await consume({ ...options, group }, context, read);
+      }
+      const { StreamReader } = await import("./reader.ts");
+      await new StreamReader(options, context, read).run();
+    },
+  }),
 });

@@ -90,32 +90,39 @@ export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>
     const status = new StageNotices(systemClock);
     const context = testContext({ status, mode: ON_NODE });
     const source = openSource(findStep("source", "redis")!, options, context);
-    const connectUntil = async (count: number) => {
+    const readAndFail = async (count: number) => {
       const run = new SourceRun(source);
-      await run.waitFor(count).finally(() => run.stop());
+      await run.waitFor(count);
+      await until(
+        "all is deleted",
+        async () => await redis.run<number>("XLEN", "reset") === 0 || undefined,
+      );
+      await redis.run("CLIENT", "KILL", "TYPE", "normal");
+      await run.finished;
+      assert.ok(run.error);
     };
     // A restart of Redis 7.0 from its AOF has this effect.
     const resetCount = (id: string) =>
       redis.run("XGROUP", "SETID", "reset", "g", id, "ENTRIESREAD", "0");
 
     await redis.add("reset", ["a", "b", "c"]);
-    await connectUntil(3);
+    await readAndFail(3);
     const [unanswered] = await redis.add("reset", ["d"]);
     const consumer = `conveyor-${context.pipelineId}`;
     await redis.run("XREADGROUP", "GROUP", "g", consumer, "STREAMS", "reset", ">");
     await resetCount(unanswered!);
     await redis.add("reset", ["e"]);
-    await connectUntil(2);
+    await readAndFail(2);
     assert.deepEqual(status.warnings, []);
 
     await redis.add("reset", ["f"]);
     assert.deepEqual((await read("redis", options, 1)).warnings, [], "a new source");
     const [last] = await redis.add("reset", ["g"]);
-    await connectUntil(1);
+    await readAndFail(1);
     await resetCount(last!);
     await redis.add("reset", ["h", "i", "j"]);
     await redis.run("XTRIM", "reset", "MAXLEN", "1");
-    await connectUntil(1);
+    await readAndFail(1);
     assertEachMatches(status.warnings, [/missed 2 entries/]);
   },
 
