@@ -29,15 +29,12 @@ const AS_BYTES = { typeMapping: { [RESP_TYPES.BLOB_STRING]: Buffer } };
 const CLAIM_INTERVAL_MS: Millis = 1_000;
 const IDS_PER_COMMAND = 2_000;
 
-/** A step is created again after an error, with the same context. */
-const READ_COUNTS = new WeakMap<SourceContext, ReadCount>();
-
 export function consume(
   options: GroupOptions,
   context: SourceContext,
   read: PartitionRead,
 ): Promise<void> {
-  const readCount = READ_COUNTS.getOrInsertComputed(context, () => new ReadCount());
+  const readCount = context.keep("read count", () => new ReadCount());
   const open = async (client: Client): Promise<Group> => {
     const isNew = await createIfMissing(client, options, context);
     return new Group(client, options, context, readCount, isNew);
