@@ -231,3 +231,24 @@ Deno.test("a job takes its whole backlog, also if messages are on their way afte
   await consume(queue, { push, progress, signal: new AbortController().signal }, context);
   assert.ok(pushedCount >= 3_000, String(pushedCount));
 });
+
+Deno.test("a job ends, and passes a message once, if one fetch has it twice", async () => {
+  const { queue, calls } = createQueue(3);
+  const { fetch } = queue;
+  queue.fetch = async (room, waitMs) =>
+    (await fetch(room, waitMs)).map((it) => it.receipt === 3 ? { ...it, id: "id 1" } : it);
+  let offset = 0n;
+  let pushedCount = 0;
+  const push: PartitionRead["push"] = (records) => {
+    pushedCount += records.length;
+    offset = records.at(-1)!.sequence;
+    return Promise.resolve();
+  };
+  let waitCount = 0;
+  const flush = () => assert.ok(++waitCount < 5, "the job does not end");
+  const progress = { ...createProgress(() => offset), flush };
+  const context = testContext({ mode: { kind: "whole_job", job: {} } });
+  await consume(queue, { push, progress, signal: new AbortController().signal }, context);
+  assert.equal(pushedCount, 2);
+  assert.deepEqual(calls.filter((it) => /^(ack|close)/.test(it)), ["ack 3,2", "close "]);
+});

@@ -85,7 +85,7 @@ export class JobConsumption<Receipt> {
     // Without a connection, the rest could not be returned. So it is pushed, and the next ack throws.
     let isConnected = true;
     for (const part of parts) {
-      const fresh = part.filter((it) => !this.#takeIfOpen(it));
+      const fresh = this.#withoutRepeats(part).filter((it) => !this.#takeIfOpen(it));
       for (let at = 0; at < fresh.length; at += PUSH_RECORDS) {
         await this.#push(fresh.slice(at, at + PUSH_RECORDS));
         isConnected &&= await this.#acknowledgeCommitted().then(() => true, () => false);
@@ -117,6 +117,18 @@ export class JobConsumption<Receipt> {
         this.consumer.hold(open.receipt);
       }
     }
+  }
+
+  /** NATS can deliver a message twice in one fetch. The later receipt takes the place of the first. */
+  #withoutRepeats(part: readonly QueueMessage<Receipt>[]): QueueMessage<Receipt>[] {
+    const messages = new Map<string | number, QueueMessage<Receipt>>();
+    for (const [index, message] of part.entries()) {
+      const key = message.id ?? index;
+      const earlier = messages.get(key);
+      if (earlier && earlier.receipt !== message.receipt) this.consumer.forget([earlier.receipt]);
+      messages.set(key, message);
+    }
+    return [...messages.values()];
   }
 
   #takeIfOpen({ id, receipt }: QueueMessage<Receipt>): boolean {
