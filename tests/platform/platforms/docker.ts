@@ -18,7 +18,9 @@ export async function restartDocker(): Promise<void> {
 /** Builds the image with the script and the Containerfile of that version. */
 export async function buildImage({ root, image }: Build): Promise<void> {
   const script = `scripts/image.ts --builder=docker --tag=${image}`;
-  await sh(`${Deno.execPath()} run --allow-all ${script}`, { cwd: root });
+  // 0.8.0 takes the libraries that `ldd` finds, which can be those of a compiler in `/opt`.
+  const paths = root === RELEASED.root ? "LD_LIBRARY_PATH=/lib/$(uname -m)-linux-gnu" : "";
+  await sh(`${paths} ${Deno.execPath()} run --allow-all ${script}`, { cwd: root });
 }
 
 export async function buildReleasedImage(): Promise<void> {

@@ -45,7 +45,7 @@ dockerTest("Docker: the examples of copy print what the manual says", async () =
   await terminal.follow(readPage("copy.md"), { showsErrors: true });
   await terminal.run(`rm shop.db; ${JOB_EXAMPLE}`);
   assert.equal((await Deno.stat(join(terminal.cwd, "shop.db"))).uid, USER_ID);
-  for (const page of ["replace.md", "copy-reference.md"]) {
+  for (const page of ["replace.md", "nightly-loads.md"]) {
     await (await openJobTerminal()).follow(readPage(page), { showsErrors: true });
   }
 });
