@@ -88,7 +88,7 @@ export const KUBERNETES: Runtime = {
     await applyObjects([{ apiVersion: "v1", kind: "Pod", metadata: { name: pod }, spec }]);
     await untilSh(`kubectl logs --tail=1 ${pod} | grep -c .`);
     const namespace = await sh(`kubectl get pod ${pod} -o jsonpath={.metadata.namespace}`);
-    return { container: { name }, namespace, pod };
+    return { container: { name, labels: [] }, namespace, pod };
   },
   async findLogFolder(name) {
     const uid = await sh(`kubectl get pod ${name}-pod -o jsonpath={.metadata.uid}`);
