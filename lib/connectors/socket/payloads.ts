@@ -1,5 +1,6 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import type { Millis } from "../../base/mod.ts";
+import { toLogText } from "../../formats/lines/log_text.ts";
 import { parseSyslog } from "../../formats/syslog/syslog.ts";
 import { describeJsonError, isJson, type SourceRecord } from "../../model/record/mod.ts";
 import type { Notice, Reporter } from "../../steps/step.ts";
@@ -14,7 +15,7 @@ const NOT_UTF8: Notice = {
   key: "not UTF-8",
   count: 1,
   unit: "record",
-  text: "given U+FFFD for bytes that are not UTF-8; their field base64 has the original",
+  text: "not UTF-8; each invalid byte is written like <0xEB>",
 };
 
 /** The result shares no memory with the frame. */
@@ -26,12 +27,11 @@ export function toContent(
 ): Content {
   const unchanged = (error?: string): Content => ({ payload: Buffer.from(bytes), error });
   if (error !== undefined || format === "raw") return unchanged(error);
-  const base64 = isUtf8(bytes) ? undefined : bytes.toString("base64");
-  if (base64 !== undefined) {
+  if (!isUtf8(bytes)) {
     if (format === "text" || format === "syslog") status.report(NOT_UTF8);
     else return unchanged("the message is not UTF-8, as JSON must be; set format to text or raw");
   }
-  const text = bytes.toString();
+  const text = toLogText(bytes);
   switch (format) {
     case "json":
     case "jsonl":
@@ -41,13 +41,12 @@ export function toContent(
         `the line is not JSON: ${describeJsonError(text)}; set format to text or syslog`,
       );
     case "text":
-      return { payload: Buffer.from(JSON.stringify({ line: text, base64 })) };
+      return { payload: Buffer.from(JSON.stringify({ line: text })) };
     case "syslog": {
       // Python's handler ends each message with a null character.
       const message = parseSyslog(text.endsWith("\0") ? text.slice(0, -1) : text, zone, nowMs);
       const eventTimeMs = message.time === null ? undefined : Date.parse(message.time);
-      const fields = base64 === undefined ? message : { ...message, base64 };
-      return { payload: Buffer.from(JSON.stringify(fields)), eventTimeMs };
+      return { payload: Buffer.from(JSON.stringify(message)), eventTimeMs };
     }
   }
 }

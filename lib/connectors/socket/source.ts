@@ -37,7 +37,7 @@ The messages of a connection keep their order.
 Empty lines are left out. A datagram has any number of lines, or one syslog message. By TCP, a syslog message ends with a newline or a
 null character, or follows its length. A null character also ends JSON by TCP, as in GELF.
 
-With \`text\` and \`syslog\`, bytes that are not UTF-8 become U+FFFD, and the added field \`base64\` has the original message. Such JSON is a dead letter.
+With \`text\` and \`syslog\`, a byte that is not UTF-8 is written like \`<0xEB>\`, and a warning counts those records. Such JSON is a dead letter.
 
 \`<28>1 2026-12-17T10:00:00Z web-1 backup 4711 - [disk name="sda"] disk is full\` becomes:
 

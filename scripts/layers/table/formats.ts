@@ -31,7 +31,7 @@ export const FORMATS: Layers = {
       csv: { purpose: "CSV and TSV", folders: ["header", "typing"] },
       json: { purpose: "JSON lines and lists", folders: ["typing"] },
       items: { purpose: "The list in a JSON document, as lines", folders: ["json"] },
-      lines: { purpose: "Joining the lines of a log entry or stack trace", folders: [] },
+      lines: { purpose: "The text of log lines, and joining those of an entry", folders: [] },
       parquet: { purpose: "Parquet", folders: ["schemas"] },
       xlsx: { purpose: "Excel workbooks", folders: ["header", "typing", "zip"] },
       syslog: { purpose: "Syslog messages", folders: [] },

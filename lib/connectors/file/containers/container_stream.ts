@@ -6,6 +6,7 @@ import {
   type Line,
   LineJoiner,
 } from "../../../formats/lines/line_joiner.ts";
+import { toLogText } from "../../../formats/lines/log_text.ts";
 import { findDueTime } from "../../../formats/lines/multiline.ts";
 import type { OpenLine } from "../follow/core/mod.ts";
 import type { Entry } from "./entries.ts";
@@ -86,8 +87,8 @@ export class ContainerStream {
   }
 }
 
-/** A terminal ends lines with CRLF. Invalid UTF-8 becomes U+FFFD, as in Docker's own files. */
+/** A terminal ends lines with CRLF. */
 function toLine(content: Buffer, time: string, place: Place): OutputLine {
   const byteCount = content.length - Number(content.at(-1) === 0x0d);
-  return { text: content.toString("utf8", 0, byteCount), byteCount, time, place };
+  return { text: toLogText(content, byteCount), byteCount, time, place };
 }

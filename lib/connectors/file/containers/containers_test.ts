@@ -86,6 +86,12 @@ testRuns(
   },
 );
 
+testRuns("a pod's bytes that are not UTF-8 are escaped", async (runs) => {
+  const entries = cri('stdout F {"name":"Zo\xeb"}\r', "stdout P \xc3", "stdout F \xa9\xc3");
+  runs.append({ [POD_LOG]: Buffer.from(entries, "latin1") });
+  assert.deepEqual(await readMessages(runs, POD_LOG), ['{"name":"Zo<0xEB>"}', "é<0xC3>"]);
+});
+
 testRuns("output that ends without a line break arrives", async (runs) => {
   runs.mode = { kind: "whole_job", job: {} };
   await addContainer(runs.folder, ID, [dockerEntries("bye")[0]!.replace("\\n", "")]);
