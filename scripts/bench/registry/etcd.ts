@@ -1,6 +1,8 @@
 /** etcd as a registry: one key and one lease per instance. Comments name the fields of its messages. */
 import { Buffer } from "node:buffer";
 import { ProtobufWriter } from "../../../lib/base/protobuf/mod.ts";
+import type { NodeClient } from "../../../tests/support/node_client.ts";
+import { until } from "../../../tests/support/until.ts";
 import { startEtcd } from "../support/clusters.ts";
 import { ETCD_PUT, etcdPut } from "../support/requests.ts";
 import { CONVEYOR } from "./conveyor.ts";
@@ -24,10 +26,7 @@ export const ETCD: Protocol = {
   isWatchServerStream: false,
   start: startEtcd,
   async register({ client }, instance) {
-    const leaseId = ++lastLeaseId;
-    // TTL = 1, ID = 2
-    const grant = [encodeNumber(1, instance.ttlSeconds), encodeNumber(2, leaseId)];
-    await client.call(LEASE_GRANT, Buffer.concat(grant));
+    const leaseId = await grantLease(client, instance.ttlSeconds);
     // lease = 3
     const put = [etcdPut(toServiceId(instance), ENDPOINT), encodeNumber(3, leaseId)];
     await client.call(ETCD_PUT, Buffer.concat(put));
@@ -52,6 +51,17 @@ export const ETCD: Protocol = {
   // kvs = 2
   countEndpoints: (response) => readMessages(response, 2).length,
 };
+
+/** A grant without an answer may have been applied, so each attempt has a new id. */
+function grantLease(client: NodeClient, ttlSeconds: number): Promise<number> {
+  return until("etcd grants a lease", async () => {
+    const leaseId = ++lastLeaseId;
+    // TTL = 1, ID = 2
+    const grant = [encodeNumber(1, ttlSeconds), encodeNumber(2, leaseId)];
+    const answer = await client.tryCall(LEASE_GRANT, Buffer.concat(grant));
+    return answer.type === "done" ? leaseId : undefined;
+  });
+}
 
 /** type = 1 (0 is a put), kv = 2 with key = 1 */
 function decodeEvent(event: Uint8Array): WatchEvent {
