@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { type Frame, Framer } from "../../lib/connectors/socket/frames.ts";
 import { SOCKET_LIMITS } from "../../lib/connectors/socket/limits.ts";
 import { toContent } from "../../lib/connectors/socket/payloads.ts";
@@ -9,7 +10,9 @@ function check(frame: Frame): void {
   const { payload, error, eventTimeMs } = toContent(frame, options, 1.8e12, { report() {} });
   if (error !== undefined) return;
   const { message } = JSON.parse(String(payload));
-  assert(String(frame.bytes).replace(/\0$/, "").endsWith(message));
+  const original = Buffer.from(message).toString("latin1")
+    .replace(/<0x([89A-F][\dA-F])>/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
+  assert(frame.bytes.toString("latin1").replace(/\0$/, "").endsWith(original));
   assert(!Number.isNaN(eventTimeMs));
 }
 
